@@ -2,12 +2,19 @@ package api
 
 import (
 	"encoding/json"
+	"fmt"
 	"regexp"
 	"time"
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
+)
+
+const (
+	maxNote       = 256 // bytes
+	maxExtensions = 16
+	maxCustomData = 32
 )
 
 // TransferRequest is the body of POST /channel/transfer and /channel/transactionRequest, with the fields of Payment Hub EE's
@@ -85,7 +92,7 @@ func (r TransferRequest) validate(v *violations) {
 	}
 	text(v, "clientRefId", r.ClientRefID, 128)
 	r.TransactionType.validate(v)
-	text(v, "note", r.Note, 256)
+	text(v, "note", r.Note, maxNote)
 	if _, err := r.expires(); err != nil {
 		v.add(codeFormat, "expiration", "must be a date and time such as 2030-01-31T12:00:00Z")
 	}
@@ -128,8 +135,8 @@ func (g *GeoCode) validate(v *violations) {
 
 // validate keeps to the limits of FSPIOP's ExtensionList.
 func (l ExtensionList) validate(v *violations) {
-	if len(l.Extension) > 16 {
-		v.add(codeFormat, "extensionList.extension", "has more than 16 entries")
+	if len(l.Extension) > maxExtensions {
+		v.add(codeFormat, "extensionList.extension", fmt.Sprintf("has more than %d entries", maxExtensions))
 		return
 	}
 	for _, e := range l.Extension {
@@ -142,8 +149,8 @@ func (l ExtensionList) validate(v *violations) {
 }
 
 func validateCustomData(all []CustomDatum, v *violations) {
-	if len(all) > 32 {
-		v.add(codeFormat, "customData", "has more than 32 entries")
+	if len(all) > maxCustomData {
+		v.add(codeFormat, "customData", fmt.Sprintf("has more than %d entries", maxCustomData))
 	}
 	for _, d := range all {
 		if d.Key == "" {

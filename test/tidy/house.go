@@ -101,6 +101,7 @@ func Rules() []Rule {
 		{"page-paths", checkPagePaths},
 		{"architecture", checkArchitecture},
 		{"namespaces", checkNamespaces},
+		{"figures", checkFigures},
 		{"examples", checkExamples},
 		{"dependencies", checkDependencies},
 	}

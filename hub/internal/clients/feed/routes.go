@@ -6,6 +6,11 @@ import (
 	"github.com/payhub/payhub/hub/internal/clients/v1/rest"
 )
 
+const (
+	defaultPage = 100
+	maxPage     = 1000
+)
+
 // Routes returns GET /v1/events.
 func (f Feed) Routes() []rest.Route {
 	return []rest.Route{{Pattern: "GET /v1/events", Query: []string{"after", "since", "limit", "include"}, Handle: f.list}}
@@ -18,7 +23,7 @@ type eventList struct {
 }
 
 func (f Feed) list(r *rest.Request) (rest.Response, error) {
-	limit, err := r.Limit(100, 1000)
+	limit, err := r.Limit(defaultPage, maxPage)
 	if err != nil {
 		return rest.Response{}, err
 	}

@@ -20,6 +20,8 @@ type batches struct{ *API }
 const (
 	batchScheduled = "SCHEDULED"
 	maxBatchBody   = 8 << 20
+	batchTimeout   = time.Minute
+	resultTimeout  = 5 * time.Minute
 )
 
 type batchObject struct {

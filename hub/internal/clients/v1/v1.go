@@ -62,16 +62,16 @@ func (a *API) Routes() []rest.Route {
 		{Pattern: "GET /v1/parties/{type}/{id}", Handle: parties.get, Query: []string{"institution", "currency", "bankCode"}},
 		{Pattern: "GET /v1/accounts/{type}/{id}/balance", Handle: parties.balance, Query: []string{"subId"}},
 		{Pattern: "GET /v1/accounts/{type}/{id}/statement", Handle: payments.statement, Query: statementParameters},
-		{Pattern: "POST /v1/batches", Handle: batches.create, Timeout: time.Minute, MaxBody: maxBatchBody},
+		{Pattern: "POST /v1/batches", Handle: batches.create, Timeout: batchTimeout, MaxBody: maxBatchBody},
 		{
 			Pattern: "POST /v1/batches/upload", Handle: batches.upload, Query: uploadParameters, MediaTypes: uploadMediaTypes,
-			Timeout: time.Minute, MaxBody: maxBatchBody,
+			Timeout: batchTimeout, MaxBody: maxBatchBody,
 		},
 		{Pattern: "GET /v1/batches", Handle: batches.list, Query: batchListParameters},
 		{Pattern: "GET /v1/batches/{id}", Handle: batches.get},
-		{Pattern: "POST /v1/batches/{id}/cancel", Handle: batches.cancel, Timeout: time.Minute},
-		{Pattern: "GET /v1/batches/{id}/result.csv", Handle: batches.result, Timeout: 5 * time.Minute},
-		{Pattern: "POST /v1/batches/{id}/retry", Handle: batches.retry, Timeout: time.Minute, MaxBody: maxBatchBody},
+		{Pattern: "POST /v1/batches/{id}/cancel", Handle: batches.cancel, Timeout: batchTimeout},
+		{Pattern: "GET /v1/batches/{id}/result.csv", Handle: batches.result, Timeout: resultTimeout},
+		{Pattern: "POST /v1/batches/{id}/retry", Handle: batches.retry, Timeout: batchTimeout, MaxBody: maxBatchBody},
 	}
 }
 
