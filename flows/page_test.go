@@ -30,21 +30,22 @@ const pageHead = `# Other built-in flows
 
 Generated from the models in ` + "`flows/`" + `.
 These flows support payments. The [payment flows](payment-flows.md) and the [Mojaloop flows](mojaloop-flows.md) have their own pages.
-Dotted lines lead to timeout and error events.
+The console's page *Flows* draws those that a hub has deployed.
 
 [Timeouts](configuration.md#tenants) are set per tenant (` + "`times: {answerTime: 45s}`" + `) and can be overridden per instance with a variable (` + "`PT45S`" + `).
 `
 
-const mojaloopPageHead = `# Mojaloop flow diagrams
+const mojaloopPageHead = `# Supporting flows for Mojaloop
 
-Generated from the models in ` + "`flows/mojaloop`" + `. See [Mojaloop flows](mojaloop-flows.md) for failure handling and timeouts. Dotted lines lead to timeout
-and error events.
+Generated from the models in ` + "`flows/mojaloop`" + `. See [Mojaloop flows](mojaloop-flows.md) for failure handling and timeouts.
+The console's page *Flows* draws those that a hub has deployed.
 `
 
 const legacyPageHead = `# Diagrams of the flows without legs
 
 Generated from the built-in models. These are the [flows without legs](flows-without-legs.md), and those that only they need.
-Dotted lines lead to timeout and error events.
+The payment flows have diagrams here, whose dotted lines lead to timeout and error events.
+The console's page *Flows* draws any deployed flow.
 
 ` + "A flow that pays another tenant can call `local-transfer` with `transactionId`, `tenantId`, `payeeTenantId`, `payer`, `payee` and\n" +
 	"`amount`.\n"
@@ -86,7 +87,11 @@ func TestThePagesShowEveryFlow(t *testing.T) {
 		if words == "" {
 			t.Errorf("%s has no documentation", m.flow.File)
 		}
-		fmt.Fprintf(page, "\n## %s\n\n%s. File: `flows/%s`.\n\n%s\n\n%s", m.flow.ProcessID, sentence(m.flow.Summary), m.flow.File, words, m.picture())
+		fmt.Fprintf(page, "\n## %s\n\n%s. File: `flows/%s`.\n\n%s\n", m.flow.ProcessID, sentence(m.flow.Summary), m.flow.File, words)
+		// Users copy and change these flows. The others are the hub's own machinery.
+		if page == payments || m.flow.Payment {
+			page.WriteString("\n" + m.picture())
+		}
 	}
 	for file, page := range pages {
 		if *updatePage {
