@@ -191,6 +191,8 @@ connectors:
     hosts: []
     # client certificates and private CAs per host: a list of {host, cert, key, ca}
     certificates: []
+    # the OAuth token endpoints of models must be among these hosts too
+    checkTokenHosts: false
     # REST tasks send requests and set variables as Camunda's connector runtime does
     likeCamunda: false
     limits:

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	nethttp "net/http"
+	"net/url"
 	"strings"
 	"sync"
 	"time"
@@ -58,6 +59,15 @@ func (c *caller) authenticate(ctx context.Context, r *nethttp.Request, a Authent
 		token.SetAuthHeader(r)
 	}
 	return nil
+}
+
+// mayAskForToken reports whether an authentication needs no token endpoint, or one at an allowed host.
+func (c *caller) mayAskForToken(a Authentication) bool {
+	if a.Type != "oauth-client-credentials-flow" {
+		return true
+	}
+	endpoint, err := url.Parse(a.TokenURL)
+	return err == nil && c.allowed(endpoint.Hostname())
 }
 
 // tokens keeps the token of each client registration until it expires.

@@ -27,6 +27,8 @@ const (
 type Options struct {
 	// Hosts are the only hosts that are called, *.example.com for all below; empty is every host that a model names.
 	Hosts []string
+	// CheckTokenHosts applies Hosts to OAuth token endpoints too.
+	CheckTokenHosts bool
 	// TLS is how hosts are connected to that want a certificate (mTLS), or whose own is of no public authority, by host name.
 	TLS map[string]*tls.Config
 	// Limits are those of each host for each institution; the zero value is none.
@@ -66,7 +68,7 @@ type caller struct {
 	client *nethttp.Client
 	tokens *tokens
 
-	likeCamunda bool
+	likeCamunda, checkTokenHosts bool
 }
 
 func newCaller(o Options) *caller {
@@ -79,7 +81,10 @@ func newCaller(o Options) *caller {
 		// What a redirect leads to is not what the model named, and its secrets are not for it.
 		CheckRedirect: func(*nethttp.Request, []*nethttp.Request) error { return nethttp.ErrUseLastResponse },
 	}
-	return &caller{hosts: o.Hosts, client: client, tokens: newTokens(client, o.LikeCamunda), likeCamunda: o.LikeCamunda}
+	return &caller{
+		hosts: o.Hosts, client: client, tokens: newTokens(client, o.LikeCamunda),
+		likeCamunda: o.LikeCamunda, checkTokenHosts: o.CheckTokenHosts,
+	}
 }
 
 // transport is one that connects to each host as it wants it.

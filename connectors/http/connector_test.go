@@ -261,3 +261,13 @@ func TestLimitsAreThoseOfAnInstitution(t *testing.T) {
 		}
 	}
 }
+
+func TestATokenEndpointMustBeAtAListedHost(t *testing.T) {
+	s := newService(t)
+	input := `{"url":"` + s.URL + `","authentication":{"type":"oauth-client-credentials-flow","clientId":"a","clientSecret":"b",` +
+		`"oauthTokenEndpoint":"` + strings.Replace(s.URL, "127.0.0.1", "localhost", 1) + `"}}`
+	end := call(t, http.Options{Hosts: []string{"127.0.0.1"}, CheckTokenHosts: true}, input)
+	if end.Code != http.CodeForbidden || len(s.requests()) != 0 {
+		t.Errorf("the job ended with %+v after %d requests", end, len(s.requests()))
+	}
+}

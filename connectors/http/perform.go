@@ -85,6 +85,9 @@ func (c *caller) prepare(ctx context.Context, in Request, key string) (r *nethtt
 	if !c.allowed(r.URL.Hostname()) {
 		return nil, sdk.Rejected[output](CodeForbidden, "the host "+r.URL.Hostname()+" is not among those that may be called")
 	}
+	if c.checkTokenHosts && !c.mayAskForToken(in.Authentication) {
+		return nil, sdk.Rejected[output](CodeForbidden, "the host of the token endpoint is not among those that may be called")
+	}
 	if err := c.authenticate(ctx, r, in.Authentication); err != nil {
 		return nil, sdk.NotSent[output](err)
 	}

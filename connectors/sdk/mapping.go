@@ -26,6 +26,9 @@ const (
 	HeaderRetryBackoff     = "retryBackoff"
 )
 
+// headerStrict is set by the engine in a strict process. An unknown name or a type error in an expression then raises an incident.
+const headerStrict = "payhubStrict"
+
 // maxErrorText is how much of an error's text an expression gets to see, as in Camunda's runtime.
 const maxErrorText = 6000
 
@@ -34,6 +37,7 @@ type mapping struct {
 	variable       string
 	result, errors *feel.Program // nil is none
 	backoff        time.Duration
+	strict         bool
 	only           bool            // without a variable or a result, the task sets no variable
 	newEnv         func() feel.Env // of each evaluation
 }
@@ -67,6 +71,7 @@ func mappingOf(headers map[string]string) (m mapping, err error) {
 		return m, nil
 	}
 	m.variable = strings.TrimSpace(headers[HeaderResultVariable])
+	m.strict = headers[headerStrict] == "true"
 	if m.result, err = CompileHeader(HeaderResultExpression, headers[HeaderResultExpression]); err != nil {
 		return m, err
 	}
@@ -95,6 +100,11 @@ func (m mapping) apply(v verdict, retries int32) verdict {
 	if v.kind == kindDone {
 		result = m.mapResult(v)
 	}
+	if m.strict && result.kind != v.kind {
+		return result // The errorExpression would only miss the variables, and hide the cause.
+	}
+	// After an error the result's names are missing by design, and the task does not complete anyway.
+	m.strict = m.strict && v.kind == kindDone
 	if m.errors != nil {
 		if changed, mapped := m.mapError(v, errorExpressionScope(v, result, retries), retries); mapped {
 			return changed
@@ -131,6 +141,9 @@ func (m mapping) mapResult(v verdict) verdict {
 
 // mapError asks the errorExpression; mapped is false when it has nothing to say.
 func (m mapping) mapError(v verdict, scope scope, retries int32) (out verdict, mapped bool) {
+	if _, taken := scope.Lookup("error"); m.strict && !taken {
+		scope.names["error"] = feel.Null
+	}
 	text, err := m.evaluate(m.errors, scope)
 	if err != nil {
 		return fatal(fmt.Errorf("header %s: %w", HeaderErrorExpression, err)), true
@@ -259,6 +272,7 @@ func orEmpty(text string) string {
 
 func (m mapping) evaluate(p *feel.Program, s scope) ([]byte, error) {
 	env := m.newEnv()
+	env.Strict = m.strict
 	v, err := p.Eval(&env, s)
 	if err != nil {
 		return nil, errors.New(env.AppendWarnings(err.Error()))

@@ -71,7 +71,7 @@ func (x *Execution) activeElements() ([]record.AdHocElement, *Failure) {
 	if expr == nil {
 		return nil, nil
 	}
-	value, failure := eval(x.Step, expr, x.seen(x.Key))
+	value, failure := x.eval(expr, x.seen(x.Key))
 	items, isList := value.AsList()
 	if failure == nil && !isList {
 		failure = wrongType(x.Step, expr, "'ARRAY'", value)
@@ -169,7 +169,7 @@ func (x *Execution) appendOutput(adHoc *bpmn.AdHoc, scope *Execution) *Failure {
 	if adHoc.OutputElement == nil {
 		return nil
 	}
-	value, failure := eval(x.Step, adHoc.OutputElement, x.seen(x.Key))
+	value, failure := x.eval(adHoc.OutputElement, x.seen(x.Key))
 	if failure != nil {
 		return failure
 	}

@@ -54,7 +54,7 @@ func (x *Execution) seen(scope int64) variableScope {
 
 // evalString evaluates an expression that must give a string.
 func (x *Execution) evalString(e *feel.Expression, scope int64) (string, *Failure) {
-	value, failure := eval(x.Step, e, x.seen(scope))
+	value, failure := x.eval(e, x.seen(scope))
 	if failure != nil {
 		return "", failure
 	}
@@ -75,7 +75,7 @@ func (x *Execution) evalText(e *feel.Expression) (string, *Failure) {
 // evalCorrelationKey evaluates an expression that must give a string or a number, which counts
 // without its fraction.
 func (x *Execution) evalCorrelationKey(e *feel.Expression, scope int64) (string, *Failure) {
-	value, failure := eval(x.Step, e, x.seen(scope))
+	value, failure := x.eval(e, x.seen(scope))
 	if failure != nil {
 		return "", failure
 	}
@@ -91,7 +91,7 @@ func (x *Execution) evalCorrelationKey(e *feel.Expression, scope int64) (string,
 
 // evalInt evaluates an expression that must give a number.
 func (x *Execution) evalInt(e *feel.Expression, scope int64) (int64, *Failure) {
-	value, failure := eval(x.Step, e, x.seen(scope))
+	value, failure := x.eval(e, x.seen(scope))
 	if failure != nil {
 		return 0, failure
 	}
@@ -108,7 +108,7 @@ func (x *Execution) evalInt(e *feel.Expression, scope int64) (int64, *Failure) {
 
 // evalBool evaluates a condition.
 func (x *Execution) evalBool(e *feel.Expression, scope int64) (bool, *Failure) {
-	value, failure := eval(x.Step, e, x.seen(scope))
+	value, failure := x.eval(e, x.seen(scope))
 	if failure != nil {
 		return false, failure
 	}

@@ -16,7 +16,7 @@ func (x *Execution) collectOutput(loop *bpmn.Loop, body *Execution) *Failure {
 	if loop.OutputElement == nil {
 		return nil
 	}
-	value, failure := eval(x.Step, loop.OutputElement, x.seen(x.Key))
+	value, failure := x.eval(loop.OutputElement, x.seen(x.Key))
 	if failure != nil {
 		return failure
 	}

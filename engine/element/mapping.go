@@ -138,7 +138,7 @@ func (m *mapper) source(mapping bpmn.Mapping, seen *mappingResult) (feel.Value, 
 	case source == nil:
 		return feel.Value{}, nil
 	case !source.IsStatic():
-		value, failure := eval(m.Step, source, variableScope{view: m.View, scope: m.Key, over: seen})
+		value, failure := m.eval(source, variableScope{view: m.View, scope: m.Key, over: seen})
 		if failure != nil {
 			failure = mappingFailure(failure, m.all, source)
 		}

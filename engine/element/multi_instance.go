@@ -13,7 +13,7 @@ type multiInstanceBody struct{ subProcess }
 
 func (multiInstanceBody) activate(x *Execution) *Failure {
 	loop := x.Element.Loop
-	value, failure := eval(x.Step, loop.InputCollection, x.seen(x.Key))
+	value, failure := x.eval(loop.InputCollection, x.seen(x.Key))
 	if failure != nil {
 		return failure
 	}

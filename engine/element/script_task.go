@@ -11,7 +11,7 @@ func (t scriptTask) activate(x *Execution) *Failure {
 	if failure := x.mapInputs(); failure != nil {
 		return failure
 	}
-	value, failure := eval(x.Step, script.Expression, x.seen(x.Key))
+	value, failure := x.eval(script.Expression, x.seen(x.Key))
 	if failure != nil {
 		return failure
 	}

@@ -122,7 +122,7 @@ func (x *Execution) evalPriority(e *feel.Expression) (int32, *Failure) {
 	if failure != nil {
 		return 0, failure
 	}
-	if value, _ := eval(x.Step, e, x.seen(x.Key)); !e.IsStatic() && !isWhole(value) {
+	if value, _ := x.eval(e, x.seen(x.Key)); !e.IsStatic() && !isWhole(value) {
 		return 0, &Failure{Type: record.ErrorTypeExtractValue, Message: fmt.Sprintf(
 			"Expected result of the expression '%s' to be an integer, but was a decimal.", e.Source())}
 	}
@@ -165,7 +165,7 @@ func (x *Execution) evalNames(e *feel.Expression) ([]string, *Failure) {
 		}
 		return names, nil
 	}
-	value, failure := eval(x.Step, e, x.seen(x.Key))
+	value, failure := x.eval(e, x.seen(x.Key))
 	if failure != nil {
 		return nil, failure
 	}
@@ -186,7 +186,7 @@ func (x *Execution) evalNames(e *feel.Expression) ([]string, *Failure) {
 
 // evalDate evaluates a due or follow-up date; empty means none.
 func (x *Execution) evalDate(e *feel.Expression) (string, *Failure) {
-	value, failure := eval(x.Step, e, x.seen(x.Key))
+	value, failure := x.eval(e, x.seen(x.Key))
 	if failure != nil {
 		return "", failure
 	}

@@ -82,6 +82,8 @@ type HookCall struct {
 	Legs     bool   `json:"legs,omitempty"`
 	// Strict is the tenant's checks.strict.
 	Strict bool `json:"strict,omitempty"`
+	// StrictProcess is the tenant's checks.strictHooks, for a hook that is a process.
+	StrictProcess bool `json:"strictProcess,omitempty"`
 	// QuotedFee replaces the fee that the hook returns, because a quote has promised it.
 	QuotedFee string `json:"quotedFee,omitempty"`
 }
@@ -109,6 +111,8 @@ type HookRun struct {
 	AccountAttributes *map[string]string `json:"accountAttributes,omitempty"`
 	// Origin is for Process.
 	Origin PaymentOrigin `json:"origin,omitzero"`
+	// StrictInput is the whole variable payment for a Process that runs strictly. The pointer keeps the type comparable.
+	StrictInput *json.RawMessage `json:"strictInput,omitempty"`
 	// PayeeFee is the fee of the payee's hook, which the payee bears. Only a payment with legs can have one.
 	PayeeFee HookFee `json:"payeeFee,omitzero"`
 	// Digest identifies the list of hooks that has run.

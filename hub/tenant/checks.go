@@ -10,6 +10,8 @@ import (
 type Checks struct {
 	// Strict rejects what is usually a mistake, such as a null input of a leg or an unknown output of a hook.
 	Strict bool
+	// StrictHooks makes the processes of screening and fees hooks as strict as their decisions. It applies only with Strict.
+	StrictHooks bool
 	// AuthorizedStarts puts the job hub.transfer.start under the authority of payhub.payment.start.
 	AuthorizedStarts bool
 	// RecordedConsent has the hub record a payer's consent to a request to pay, and lets no other consent skip that authority.

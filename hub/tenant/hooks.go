@@ -20,6 +20,7 @@ func (t Tenant) BoundHooks(role string) (bound []contract.HookCall) {
 	} {
 		if call.Binding != (contract.Binding{}) {
 			call.Tenant, call.Role, call.Strict = t.ID, role, t.Checks.Strict
+			call.StrictProcess = t.Checks.Strict && t.Checks.StrictHooks && call.Process != ""
 			bound = append(bound, call)
 		}
 	}

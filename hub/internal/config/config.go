@@ -229,6 +229,8 @@ type Connectors struct {
 type REST struct {
 	// Hosts are the only ones; empty is every host.
 	Hosts []string `koanf:"hosts"`
+	// CheckTokenHosts applies Hosts to OAuth token endpoints too.
+	CheckTokenHosts bool `koanf:"checkTokenHosts"`
 	// Certificates are for hosts that want one, or whose own is of no public authority.
 	Certificates []HostCertificates `koanf:"certificates"`
 	Limits       Limits             `koanf:"limits"`

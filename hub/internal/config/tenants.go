@@ -104,6 +104,9 @@ type Fees struct {
 type Checks struct {
 	// Strict rejects what is usually a mistake, such as a null input of a leg or an unknown output of a hook.
 	Strict bool `koanf:"strict"`
+	// StrictHooks raises an incident at an unknown name or a type error in the process of a screening or fees hook, if strict is set too.
+	// By default these give null, so a misspelt field of a service's response lets a payment through.
+	StrictHooks bool `koanf:"strictHooks"`
 	// KnownPayers fails a scheduled payment or a batch's row whose payer is an alias, such as a phone number, that has no account at
 	// the acceptance. By default that payer is looked up again when it is due, and may then be a stranger.
 	KnownPayers bool `koanf:"knownPayers"`

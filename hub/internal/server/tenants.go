@@ -175,7 +175,7 @@ func feesOf(f config.Fees) tenant.Fees {
 
 func checksOf(t config.Tenant) tenant.Checks {
 	checks := tenant.Checks{Strict: t.Checks.Strict, AuthorizedStarts: t.Checks.AuthorizedStarts, ReservedSuspense: comparedSuspense(t)}
-	checks.RecordedConsent = t.Checks.RecordedConsent
+	checks.RecordedConsent, checks.StrictHooks = t.Checks.RecordedConsent, t.Checks.StrictHooks
 	for _, band := range t.Checks.ExchangeRates {
 		checks.ExchangeRates = append(checks.ExchangeRates, money.RateBand(band))
 	}

@@ -39,8 +39,8 @@ type run struct {
 	changedSteps map[string]bool
 	notes        []string // shown if the case fails
 	warned       []string
-	nulls        []nullCause
-	evaluated    []evaluatedNull // in the current batch
+	screenings   screenings
+	nulls        nulls
 
 	mu   sync.Mutex     // a handler may call its mocks in parallel
 	used map[string]int // responses of each mock
@@ -61,6 +61,9 @@ func (r *run) observe(batch *record.Batch) {
 			}
 			if v.Type == contract.JobPaymentStart && event.Intent == record.JobErrorThrown {
 				r.notes = append(r.notes, "note: "+v.ElementID+" was rejected: "+v.ErrorMessage)
+			}
+			if v.Type == contract.JobHooksRun && event.Intent == record.JobCompleted {
+				r.observeHooks(event.Key, v)
 			}
 			opened := event.Intent == record.JobCreated || isAvailableAgain(event.Intent, v)
 			r.track(&work{key: event.Key, jobType: v.Type, element: v.ElementID, process: v.BpmnProcessID}, opened)

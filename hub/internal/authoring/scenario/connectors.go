@@ -29,7 +29,7 @@ func isREST(jobType string) bool { return jobType == rest.JobType || jobType == 
 // restInput is the part of a REST task's input that a case needs.
 type restInput struct {
 	Method, URL    string
-	Authentication struct{ OAuthTokenEndpoint string }
+	Authentication struct{ Type, OAuthTokenEndpoint string }
 }
 
 func restInputOf(w *work) (in restInput) {
@@ -37,30 +37,40 @@ func restInputOf(w *work) (in restInput) {
 	return in
 }
 
-// restOptions returns the connector's options for a task, and whether they forbid its host. It warns if it cannot apply the hosts.
+// restOptions returns the connector's options for a task, and whether they forbid one of its hosts. It warns if it cannot apply them.
 func (r *run) restOptions(w *work) (o rest.Options, forbidden bool) {
 	if r.settings == nil {
 		return o, false
 	}
-	settings := r.settings.Connectors.HTTP
-	o = rest.Options{Hosts: settings.Hosts, LikeCamunda: settings.LikeCamunda}
-	parts := strings.SplitN(restInputOf(w).URL, "/", 4)
+	settings, in := r.settings.Connectors.HTTP, restInputOf(w)
+	o = rest.Options{Hosts: settings.Hosts, CheckTokenHosts: settings.CheckTokenHosts, LikeCamunda: settings.LikeCamunda}
+	forbidden = r.forbids(o, w, in.URL)
+	if o.CheckTokenHosts && in.Authentication.Type == "oauth-client-credentials-flow" {
+		forbidden = r.forbids(o, w, in.Authentication.OAuthTokenEndpoint) || forbidden
+	}
+	if !forbidden {
+		o.Hosts = nil // The connector would also reject a host of which the case has only warned.
+	}
+	return o, forbidden
+}
+
+// forbids reports whether a task must not call an address.
+func (r *run) forbids(o rest.Options, w *work, target string) bool {
+	parts := strings.SplitN(target, "/", 4)
 	origin, _, _ := strings.Cut(strings.Join(parts[:min(len(parts), 3)], "/"), "?")
 	address, err := url.Parse(origin)
 	switch {
 	case len(o.Hosts) == 0:
 	case secret.Refers(origin):
-		o.Hosts = nil
 		r.warn("the host of %s is in a secret, so connectors.http.hosts was not applied", w.element)
 	case err != nil || address.Hostname() == "" || o.Allows(address.Hostname()):
 	case r.Setup.Settings == "init" && slices.Equal(o.Hosts, []string{hostOfInit}):
-		o.Hosts = nil
 		r.warn("%s calls %s: list that host in your hub's connectors.http.hosts", w.element, address.Hostname())
 	default:
 		r.warn("%s throws %s, because connectors.http.hosts does not list %s", w.element, rest.CodeForbidden, address.Hostname())
-		return o, true
+		return true
 	}
-	return o, false
+	return false
 }
 
 // isForbidden reports whether the hub would not send the request of a job, so that no mock may respond to it.
@@ -77,7 +87,8 @@ func (r *run) isForbidden(w *work) (bool, error) {
 
 // performAsConnector has a real worker end a job with a response, so that the task's headers mean what they mean on a hub. A REST task
 // runs the whole connector, whose requests never leave the process.
-func (r *run) performAsConnector(ctx context.Context, w *work, response object) error {
+func (r *run) performAsConnector(ctx context.Context, w *work, mock response) error {
+	response, service := mock.Response, &mockService{}
 	handler := sdk.Handle(w.jobType, func(context.Context, sdk.Job[struct{}]) sdk.Outcome[object] { return sdk.Done(response) })
 	var in restInput
 	if isREST(w.jobType) {
@@ -88,7 +99,8 @@ func (r *run) performAsConnector(ctx context.Context, w *work, response object) 
 		}
 		in = restInputOf(w)
 		options, _ := r.restOptions(w)
-		options.Transport = &mockService{in: in, response: response, keepsSpelling: options.LikeCamunda}
+		service = &mockService{in: in, response: response, keepsSpelling: options.LikeCamunda}
+		options.Transport = service
 		handlers := rest.Handlers(options)
 		handler = handlers[slices.IndexFunc(handlers, func(h sdk.Handler) bool { return h.Type() == w.jobType })]
 	}
@@ -114,7 +126,13 @@ func (r *run) performAsConnector(ctx context.Context, w *work, response object) 
 	handler = handler.With(sdk.ResolveAttempts(1), sdk.RetryBackoff(sdk.Backoff{Min: time.Second, Max: time.Second, Factor: 1}))
 	quiet := sdk.Logger(slog.New(slog.DiscardHandler))
 	worker := r.client.NewWorker([]sdk.Handler{handler}, quiet, sdk.Secrets(secrets), sdk.Expressions(newEnv))
-	return worker.Perform(ctx, activated(w.key, w.job))
+	if err := worker.Perform(ctx, activated(w.key, w.job)); err != nil {
+		return err
+	}
+	if service.received != "" && !strings.Contains(service.received, mock.Sent) {
+		return fmt.Errorf("the request of %s does not contain %q: %s", w.element, mock.Sent, service.received)
+	}
+	return nil
 }
 
 // mockService is everything that one delivery of a REST task calls.
@@ -123,6 +141,7 @@ type mockService struct {
 	response      object
 	keepsSpelling bool // of header names
 	issuedToken   bool
+	received      string // the request of the task itself
 }
 
 // RoundTrip implements http.RoundTripper.
@@ -133,6 +152,8 @@ func (m *mockService) RoundTrip(request *http.Request) (*http.Response, error) {
 		response, m.issuedToken = object{"body": map[string]any{"access_token": "token", "token_type": "Bearer"}}, true
 	case !strings.EqualFold(request.Method, cmp.Or(m.in.Method, http.MethodGet)): // the task's statusRequest
 		response = object{"status": http.StatusNotFound}
+	default:
+		m.received = describeRequest(request)
 	}
 	status, err := strconv.Atoi(fmt.Sprint(cmp.Or[any](response["status"], http.StatusOK)))
 	if err != nil {
@@ -162,6 +183,19 @@ func (m *mockService) RoundTrip(request *http.Request) (*http.Response, error) {
 		}
 	}
 	return out, nil
+}
+
+// describeRequest returns the method, the unescaped URL and the body.
+func describeRequest(request *http.Request) string {
+	address := request.URL.String()
+	if unescaped, err := url.QueryUnescape(address); err == nil {
+		address = unescaped
+	}
+	var body []byte
+	if request.Body != nil {
+		body, _ = io.ReadAll(request.Body) // It is in memory.
+	}
+	return strings.TrimSpace(fmt.Sprintf("%s %s %s", request.Method, address, body))
 }
 
 func succeeds(response object) bool {

@@ -109,3 +109,51 @@ func TestConfirmAcceptsTrue(t *testing.T) {
 		}
 	}
 }
+
+func TestAMistakeInAStrictHookPaysNobody(t *testing.T) {
+	const listed = `mocks: {call: {response: {headers: {ETag: "1"}, body: {listed: true, ids: [27713803912]}}}}`
+	for _, c := range []struct {
+		incident string
+		changes  []string
+	}{
+		{"there is no field 'lsited'", []string{"response.body.listed", "response.body.lsited"}},
+		{"a boolean is compared with a string", []string{"response.body.listed", "response.body.listed = &quot;true&quot;"}},
+		{"a string is compared with a number", []string{"response.body.listed", "list contains(body.ids, &quot;27713803912&quot;)"}},
+		{"there is no field 'hit'", []string{"=if listed then", "=if response.body.hit then"}},
+		{"there is no field 'ok'", []string{"=if listed", "=if false", `source="=true"`, `source="=tag.ok != false"`, "headers.ETag", "body"}},
+	} {
+		strict := "settings: init\n" + listed + screened + `  - expect: {state: RECEIVED, incident: "` + c.incident + `"}`
+		mustPass(t, runScreening(t, strict, c.changes...))
+		lenient := strings.Replace(listed+screened, "{hooks:", "{checks: {strictHooks: false}, hooks:", 1)
+		mustPass(t, runScreening(t, "settings: init\n"+lenient+"  - expect: {state: COMMITTED}", c.changes...))
+	}
+}
+
+func TestAStrictHookReadsOptionalFieldsAndOneSpelling(t *testing.T) {
+	condition := `payment.instruction.purpose = "SALA" or payment.accountAttributes.tier = "0" or ` +
+		`payment.payee.partyIdentifier = "27713803912"`
+	mustPass(t, runScreening(t, "settings: init"+screened+`
+  - {payment: {payee: "MSISDN:27713803912"}, expect: {state: ABORTED, code: SCREENING_REJECTED}}
+  - {payment: {payee: "MSISDN:+27713803912"}, expect: {state: ABORTED, code: SCREENING_REJECTED}}
+`, `payment.payeeAccount = "ben"`, condition))
+}
+
+func TestAScreeningNeedsACaseThatShowsWhomItAsksAbout(t *testing.T) {
+	const hit = `response: {headers: {ETag: "1"}, body: {listed: true}}}}, expect: {state: ABORTED}}`
+	byNumber := []string{"payment.payeeName", "payment.payee.partyIdentifier"}
+	for cases, warnings := range map[string]int{
+		"{mocks: {call: " + notListed + "}, expect: {state: COMMITTED}}": 1,
+		"{mocks: {call: {" + hit:                           1,
+		`{mocks: {call: {sent: "name=27713803912", ` + hit: 0,
+	} {
+		report := runScreening(t, "settings: init"+screened+"  - "+cases, byNumber...)
+		if mustPass(t, report); len(report.Warnings) != warnings {
+			t.Errorf("%s: the warnings are %q, want %d", cases, report.Warnings, warnings)
+		}
+	}
+	cases := "settings: init" + screened + `  - {mocks: {call: {sent: "27713803912", ` + hit
+	got := said(runScreening(t, cases, "payment.payeeName", "payment.payer.partyIdentifier").Cases[0])
+	if !strings.Contains(got, `the request of call does not contain "27713803912": GET https://lists.example/names?`) {
+		t.Errorf("a hook that asks about the payer gets %q", got)
+	}
+}

@@ -80,6 +80,7 @@ type tenantSpec struct {
 
 type checksSpec struct {
 	Strict        bool             `yaml:"strict"`
+	StrictHooks   bool             `yaml:"strictHooks"`
 	ExchangeRates []money.RateBand `yaml:"exchangeRates"`
 }
 
@@ -134,10 +135,12 @@ type response struct {
 	Complete object `yaml:"complete"`
 	// Response is a connector's, from which the task's headers make the variables.
 	Response object `yaml:"response"`
-	Error    string `yaml:"error"`
-	Fail     string `yaml:"fail"`
-	Reject   string `yaml:"reject"`
-	Fault    string `yaml:"fault"`
+	// Sent is a text that the request of a REST task must contain, to get that response.
+	Sent   string `yaml:"sent"`
+	Error  string `yaml:"error"`
+	Fail   string `yaml:"fail"`
+	Reject string `yaml:"reject"`
+	Fault  string `yaml:"fault"`
 	// By is the user who completes a user task. Forbidden is a part of the rejection that the completion must get.
 	By        string `yaml:"by"`
 	Forbidden string `yaml:"forbidden"`
@@ -342,6 +345,9 @@ func (r response) validate() error {
 	if count(r.Complete != nil, r.Response != nil, r.Error != "", r.Fail != "", r.Reject != "", r.Fault != "") != 1 {
 		return errors.New("a response must have exactly one of complete, response, error, fail, reject and fault; " +
 			"write complete: {} for no variables")
+	}
+	if r.Sent != "" && r.Response == nil {
+		return errors.New("sent needs a response, because only then is a request made")
 	}
 	faults := []string{faultTimeout, faultLostRequest, faultLostResponse, faultUnreachable, faultPending, faultUnconfirmed, faultNone}
 	if r.Fault != "" && !slices.Contains(faults, r.Fault) {

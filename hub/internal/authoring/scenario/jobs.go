@@ -57,7 +57,7 @@ func (r *run) offer(ctx context.Context, w *work) error {
 	case err != nil:
 		return err
 	case forbidden:
-		return r.performAsConnector(ctx, w, nil)
+		return r.performAsConnector(ctx, w, response{})
 	}
 	for _, name := range []string{w.element, w.jobType} {
 		if mock, ok := r.mocked(name, r.hasWorker(w)); ok {
@@ -117,6 +117,8 @@ func (r *run) respond(ctx context.Context, w *work, with response) error {
 		return fmt.Errorf("the user task %s can only be completed, or left open with fault: timeout", w.element)
 	case w.jobType == "":
 		return r.completeTask(w, with)
+	case with.Sent != "" && !isREST(w.jobType):
+		return fmt.Errorf("sent applies to REST tasks only, and %s is of type %s", w.element, w.jobType)
 	case with.concernsUser():
 		return fmt.Errorf("by and forbidden apply to native user tasks only, and %s is a job", w.element)
 	case with.Fault == faultUnreachable || with.Fault == faultPending || with.Fault == faultUnconfirmed:
@@ -128,6 +130,7 @@ func (r *run) respond(ctx context.Context, w *work, with response) error {
 	if err := r.activate(w); err != nil {
 		return err
 	}
+	r.screenings.respondedBlindly = r.screenings.respondedBlindly || isREST(w.jobType) && with.Sent == ""
 	if with.Fault == faultNone && r.hub.serves(w.jobType) {
 		return r.hub.perform(ctx, w.key, w.job)
 	}
@@ -141,7 +144,7 @@ func (r *run) respond(ctx context.Context, w *work, with response) error {
 		r.notes = append(r.notes, "note: complete bypasses the result mapping of "+w.element+"; write response to apply it")
 	}
 	if with.Response != nil {
-		return r.performAsConnector(ctx, w, with.Response)
+		return r.performAsConnector(ctx, w, with)
 	}
 	intent, job, err := record.JobComplete, &record.Job{TenantID: record.DefaultTenant}, error(nil)
 	switch {

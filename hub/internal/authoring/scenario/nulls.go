@@ -10,6 +10,12 @@ import (
 	"github.com/payhub/payhub/engine/feel"
 )
 
+// nulls are those that a case has met.
+type nulls struct {
+	causes    []nullCause
+	evaluated []evaluatedNull // in the current batch
+}
+
 // nullCause is why an expression of the author's has met a null.
 type nullCause struct{ element, text string }
 
@@ -36,8 +42,8 @@ func (r *run) noteNull(process, element, text string) {
 	found := nullCause{element, text}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if isOwn && !slices.Contains(r.nulls, found) {
-		r.nulls = append(r.nulls, found)
+	if isOwn && !slices.Contains(r.nulls.causes, found) {
+		r.nulls.causes = append(r.nulls.causes, found)
 	}
 }
 
@@ -46,13 +52,13 @@ type evaluatedNull struct{ source, text string }
 
 func (r *run) observeWarning(source string, cause feel.Warning) {
 	if source != "" && !isExpected(source, cause) { // The search for secrets evaluates parts of expressions, which have no source.
-		r.evaluated = append(r.evaluated, evaluatedNull{source, cause.MessageWithValues()})
+		r.nulls.evaluated = append(r.nulls.evaluated, evaluatedNull{source, cause.MessageWithValues()})
 	}
 }
 
 // locateNulls finds the elements of the warnings of a batch, once their elements are known to have been visited.
 func (r *run) locateNulls() {
-	for _, n := range r.evaluated {
+	for _, n := range r.nulls.evaluated {
 		for _, id := range sortedKeys(r.suite.formulas[n.source]) {
 			for _, element := range r.suite.formulas[n.source][id] {
 				if r.hasReached(r.suite.processes[id], element) {
@@ -64,7 +70,7 @@ func (r *run) locateNulls() {
 			r.noteNull("", inDecision, strings.TrimSpace(n.source)+": "+n.text)
 		}
 	}
-	r.evaluated = nil
+	r.nulls.evaluated = nil
 }
 
 // hasReached reports whether the case may have evaluated the expressions of an element or a sequence flow.
@@ -96,7 +102,7 @@ func formulasOf(processes map[string]*bpmn.Process) map[string]map[string][]stri
 
 // reportNulls returns the causes that the case allows, and those that fail it.
 func (r *run) reportNulls() (allowed, problems []string) {
-	for _, n := range r.nulls {
+	for _, n := range r.nulls.causes {
 		text := fmt.Sprintf("null at %s: %s", n.element, n.text)
 		if r.Setup.AllowNulls == nil || slices.Contains(*r.Setup.AllowNulls, n.element) {
 			allowed = append(allowed, text)

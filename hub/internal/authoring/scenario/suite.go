@@ -23,6 +23,8 @@ import (
 type Report struct {
 	Cases    []Result   `json:"cases"`
 	Coverage []Coverage `json:"coverage"`
+	// Warnings say what the cases leave untested.
+	Warnings []string `json:"warnings,omitempty"`
 }
 
 // Result is that of one case. It has passed if it has no problems.
@@ -73,6 +75,8 @@ type suite struct {
 	own      []string
 	formulas map[string]map[string][]string
 	taken    map[*bpmn.SequenceFlow]bool
+	// testedScreenings has the screening hooks that have run, and is true for those that a case shows to reject.
+	testedScreenings map[string]bool
 	// startTimers are those that the deployment has scheduled, by the id of their process.
 	startTimers map[string][]*state.Timer
 	// ledgerClock is that of the current case.
@@ -85,6 +89,7 @@ func stoppedClock() time.Time { return start }
 // means that the cases could not be run.
 func Run(ctx context.Context, wire Wiring, models []sdk.Resource, covered []string, files []*File) (_ *Report, err error) {
 	s := &suite{wire: wire, ledgerClock: stoppedClock, processes: map[string]*bpmn.Process{}, taken: map[*bpmn.SequenceFlow]bool{}}
+	s.testedScreenings = map[string]bool{}
 	deployed, err := s.deploy(models)
 	if err != nil {
 		return nil, fmt.Errorf("the models cannot be deployed: %w", err)
@@ -115,6 +120,7 @@ func Run(ctx context.Context, wire Wiring, models []sdk.Resource, covered []stri
 	for _, id := range slices.Sorted(slices.Values(covered)) {
 		report.Coverage = append(report.Coverage, s.coverage(id))
 	}
+	report.Warnings = s.untestedScreenings()
 	return report, nil
 }
 
@@ -123,6 +129,7 @@ func (s *suite) runCase(ctx context.Context, c *testCase, b books, deployed []re
 	r := &run{
 		testCase: c, suite: s, books: b,
 		incidents: map[int64]string{}, used: map[string]int{}, visited: map[string]bool{}, changedSteps: map[string]bool{},
+		screenings: screenings{rejected: map[string]bool{}},
 	}
 	r.places = &places{run: r, decided: map[string]rail.Result{}}
 	r.places.paymentOf = r.places.inProgress
@@ -148,6 +155,9 @@ func (s *suite) runCase(ctx context.Context, c *testCase, b books, deployed []re
 	allowed, forbidden := r.reportNulls()
 	result.Nulls, result.Problems = allowed, append(result.Problems, forbidden...)
 	r.warnOfIgnoredSettings()
+	if len(result.Problems) == 0 {
+		s.noteScreenings(r.screenings)
+	}
 	if c.settings != nil && len(result.Problems) == 0 {
 		result.Outcome = r.outcome(ctx)
 	}

@@ -55,7 +55,8 @@ func (r *run) directory() (*tenant.Directory, error) {
 		checks := cmp.Or(t.Checks, &checksSpec{})
 		list = append(list, tenant.Tenant{
 			ID: id, Flow: flows.LocalTransfer, Scheme: cmp.Or(t.Scheme, tenant.SchemeLocal), AccountSystem: "ledger", Systems: t.systems(),
-			Hooks: *cmp.Or(t.Hooks, &contract.Hooks{}), Checks: tenant.Checks{Strict: checks.Strict, ExchangeRates: checks.ExchangeRates},
+			Hooks:  *cmp.Or(t.Hooks, &contract.Hooks{}),
+			Checks: tenant.Checks{Strict: checks.Strict, StrictHooks: checks.StrictHooks, ExchangeRates: checks.ExchangeRates},
 			Fees: tenant.Fees{
 				Accounts: t.Fees.Accounts, Rounding: money.Rounding(t.Fees.Rounding), MaxPercent: t.Fees.MaxPercent, MaxFlat: t.Fees.MaxFlat,
 			},

@@ -68,5 +68,8 @@ func printScenarios(w io.Writer, report *scenario.Report, missed bool) {
 			fmt.Fprintln(w, "        missed: "+c.Missed[i])
 		}
 	}
+	for _, warning := range report.Warnings {
+		fmt.Fprintln(w, "warning: "+warning)
+	}
 	fmt.Fprintf(w, "%d passed, %d failed\n", len(report.Cases)-report.Failed(), report.Failed())
 }

@@ -109,6 +109,19 @@ func decisionInputs(call contract.HookCall, r contract.HookRequest, amount contr
 	return [][]byte{asGiven, trimmed}, err
 }
 
+// strictInput returns the variable payment for a strict process, in which a missing field is an incident. It has every declared field,
+// and one spelling of each phone number, because a process cannot be run for both as a decision is.
+func strictInput(call contract.HookCall, r contract.HookRequest) (*json.RawMessage, error) {
+	fields, err := paymentFor(call, r)
+	if err != nil {
+		return nil, err
+	}
+	declare(fields, SamplePayment())
+	trimPlusSigns(fields)
+	text, err := json.Marshal(fields)
+	return new(json.RawMessage(text)), err
+}
+
 // trimPlusSigns removes the plus sign from the phone number of each party in an object, and reports whether there was any.
 func trimPlusSigns(object map[string]any) (found bool) {
 	if number, isString := object["partyIdentifier"].(string); isString && object["partyIdType"] == "MSISDN" {

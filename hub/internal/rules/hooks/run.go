@@ -43,7 +43,10 @@ func Run(ctx context.Context, evaluate Evaluate, r contract.HookRequest) (contra
 			if attributes := r.AccountAttributes[call.Role]; attributes != nil {
 				run.AccountAttributes = &attributes
 			}
-			return run, nil
+			if call.StrictProcess {
+				run.StrictInput, err = strictInput(call, r)
+			}
+			return run, err
 		}
 		fee := &run.HookFee
 		if call.Role == contract.RolePayee {

@@ -152,7 +152,11 @@ func (s Screener) call(ctx context.Context, key sdk.OnceKey, r contract.HookRequ
 		if err != nil {
 			return view, err
 		}
-		variables[record.StrictVariable] = map[string]string{record.StrictAmount: amount.Value}
+		options := map[string]any{record.StrictAmount: amount.Value}
+		if r.Run.StrictInput != nil {
+			variables["payment"], options[record.StrictProcess] = r.Run.StrictInput, true
+		}
+		variables[record.StrictVariable] = options
 	}
 	_, _, err = s.Engine.CreateOnce(ctx, sdk.Once{
 		OnceKey: key, BodyHash: []byte{1}, ProcessID: r.Run.Process, Variables: variables,

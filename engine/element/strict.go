@@ -1,0 +1,43 @@
+package element
+
+import (
+	"github.com/payhub/payhub/engine/feel"
+	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/engine/state"
+)
+
+// strictOptions returns the options of [record.StrictVariable] if they make a whole process instance strict. It ignores inner scopes,
+// because a call activity sets the variable for the process that it calls.
+func strictOptions(view *state.View, processInstance int64) (options feel.Context, strict bool) {
+	variable, isSet := view.StoredVariables(processInstance).Get(record.StrictVariable)
+	if !isSet {
+		return options, false
+	}
+	options, _ = feel.FromValidJSON(view.Value(variable.Value)).AsContext()
+	asked, _ := options.Get(record.StrictProcess)
+	return options, asked.Equal(feel.Bool(true))
+}
+
+// eval evaluates an expression of the element. In a strict instance, an unknown name or a type error fails it instead of giving null.
+func (x *Execution) eval(e *feel.Expression, scope feel.Scope) (feel.Value, *Failure) {
+	if e.IsStatic() {
+		return eval(x.Step, e, scope)
+	}
+	if options, strict := strictOptions(x.View, x.Value.ProcessInstanceKey); strict {
+		amount, _ := options.Get(record.StrictAmount)
+		x.Env.Strict = true
+		x.Env.Numeral, _ = amount.AsString()
+		defer func() { x.Env.Strict, x.Env.Numeral = false, "" }()
+	}
+	return eval(x.Step, e, scope)
+}
+
+// withStrictHeader returns the headers of a job that is being activated. They are unchanged unless its process instance is strict.
+func withStrictHeader(view *state.View, job *record.Job) record.Document {
+	if _, strict := strictOptions(view, job.ProcessInstanceKey); !strict {
+		return job.CustomHeaders
+	}
+	b := builderWith(job.CustomHeaders)
+	b.Set(record.StrictVariable, 0, []byte(`"true"`))
+	return b.Document()
+}
