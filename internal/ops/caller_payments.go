@@ -36,22 +36,28 @@ var requestStatesOf = map[contract.State][]string{
 
 // CallerPayments lists payments together with the refunds and requests to pay that have led to none, newest first.
 func CallerPayments(ctx context.Context, s *Store, f CallerFilter, p Page) (List[Transfer], error) {
+	if f.Party != "" || f.CustomersMayBeOthers {
+		return f.pageOfChosenID(ctx, s, p)
+	}
+	return mergedPage(ctx, s, transferList, f.parts(), p)
+}
+
+// mergedPage returns the newest rows of all parts.
+func mergedPage(ctx context.Context, s *Store, l listing[Transfer], parts []listPart, p Page) (List[Transfer], error) {
 	var page List[Transfer]
 	more := false
-	for _, part := range f.parts() {
+	for _, part := range parts {
 		c, err := part(ctx, s)
 		if err != nil {
 			return page, err
 		}
-		found, err := list(ctx, s, transferList, c, p)
+		found, err := list(ctx, s, l, c, p)
 		if err != nil {
 			return page, err
 		}
 		page.Items, more = append(page.Items, found.Items...), more || found.Next != ""
 	}
-	slices.SortFunc(page.Items, func(a, b Transfer) int {
-		return cmp.Or(cmp.Compare(b.StartedAt, a.StartedAt), cmp.Compare(b.InstanceKey, a.InstanceKey))
-	})
+	slices.SortFunc(page.Items, newestFirst)
 	page.Items = slices.CompactFunc(page.Items, func(a, b Transfer) bool { return a.InstanceKey == b.InstanceKey })
 	if more || len(page.Items) > p.limit() {
 		page.Items = page.Items[:p.limit()]
@@ -59,6 +65,10 @@ func CallerPayments(ctx context.Context, s *Store, f CallerFilter, p Page) (List
 		page.Next = (&place{values: []any{last.StartedAt, last.InstanceKey}}).cursor()
 	}
 	return page, nil
+}
+
+func newestFirst(a, b Transfer) int {
+	return cmp.Or(cmp.Compare(b.StartedAt, a.StartedAt), cmp.Compare(b.InstanceKey, a.InstanceKey))
 }
 
 // listPart returns the condition of rows that one index yields in order.
@@ -107,10 +117,9 @@ func (f CallerFilter) ofKind(kind string) *paymentCondition {
 			filter.named(name)
 		}
 	}
-	if f.Party != "" { // A party may have most of the payments, so PostgreSQL must not read all its rows for a join.
-		const hasName = "SELECT 1 FROM payment_names AS n WHERE n.name = ? AND n.instance_key = payments.instance_key"
-		filter.where("EXISTS ("+hasName+eachRow+")", f.Party)
-		filter.lookups = append(filter.lookups, nameLookup(f.Party))
+	if f.Party != "" {
+		hasName, args := hasOneOf([]string{f.Party})
+		filter.where(hasName, args...)
 	}
 	filter.withLegAt(f.Tenant)
 	filter.within("started_at", f.Started)
@@ -144,21 +153,12 @@ func (f CallerFilter) namedOfCustomers(ctx context.Context, s *Store) (condition
 	if err != nil {
 		return condition{}, err
 	}
-	var named condition
-	named.among("name", names)
-	isOwn := "EXISTS (SELECT 1 FROM payment_names AS n" + named.sql() + " AND n.instance_key = payments.instance_key" + eachRow + ")"
+	isOwn, args := hasOneOf(names)
 	hasFilter := len(filter.rareStates) > 0 || len(filter.lookups) > 1
 	if !hasFilter && len(names) > 0 && len(names) <= mostWalked {
-		filter.where(isOwn, named.args...)
+		filter.where(isOwn, args...)
 		filter.walk = walkOfCustomers(names, f.Started)
-		if !f.CustomersMayBeOthers {
-			return filter.condition, nil
-		}
-		keys, hasFew, err := filter.lookups[0].keys(ctx, s) // Without a further filter, that is the tenant's.
-		if hasFew {
-			filter.leadByKeys(s.amongKeys(), keys)
-		}
-		return filter.condition, err
+		return filter.condition, nil
 	}
 	own := lookup{query: s.keysWithNames(), args: []any{nameList(names)}}
 	keys, isSelective, err := own.keys(ctx, s)
@@ -167,16 +167,23 @@ func (f CallerFilter) namedOfCustomers(ctx context.Context, s *Store) (condition
 		return filter.condition, err
 	}
 	newest := "SELECT instance_key FROM payments WHERE kind = '" + kindTransfer + "' ORDER BY started_at DESC" + limitClause(sample)
-	n, err := s.countUpTo(ctx, "SELECT 1 AS one FROM ("+newest+") AS payments WHERE "+isOwn, named.args, frequent)
+	n, err := s.countUpTo(ctx, "SELECT 1 AS one FROM ("+newest+") AS payments WHERE "+isOwn, args, frequent)
 	if err != nil {
 		return condition{}, err
 	}
 	if n == frequent {
-		filter.where(isOwn, named.args...)
+		filter.where(isOwn, args...)
 	} else {
 		filter.leadByKeys(s.amongResults(own.query), own.args...)
 	}
 	return filter.plan(ctx, s, "")
+}
+
+// hasOneOf is the condition that a payment has one of some names.
+func hasOneOf(names []string) (text string, args []any) {
+	var named condition
+	named.among("name", names)
+	return "EXISTS (SELECT 1 FROM payment_names AS n" + named.sql() + " AND n.instance_key = payments.instance_key" + eachRow + ")", named.args
 }
 
 // withLegAt requires a tenant to be on either side, or to have another leg.

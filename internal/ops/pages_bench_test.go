@@ -20,16 +20,19 @@ FOR x IN SELECT * FROM pg_indexes
 	EXECUTE 'DROP INDEX ' || x.indexname;
 END LOOP;
 INSERT INTO payments (instance_key, kind, transaction_id, client_ref, correlation_id, tenant, payee_tenant, payer, payee, payer_fsp,
-	payee_fsp, amount, amount_sorted, currency, batch_id, state, reason, code, failures, started_at, changed_at, ended_at, facts)
+	payee_fsp, amount, amount_sorted, currency, batch_id, state, reason, code, failures, started_at, changed_at, named_at, ended_at,
+	facts)
 SELECT i, 'TRANSFER', 't-' || i, '', '', CASE i % 1000 WHEN 2 THEN 'rare' ELSE 'green' END, 'blue', 'MSISDN:1', 'MSISDN:2', '', '',
 	'1.00', lpad('1', 20, '0'), 'USD', '', CASE i % 50 WHEN 3 THEN 'ABORTED' ELSE 'COMMITTED' END,
-	CASE i % 500 WHEN 10 THEN 'leg payee is in the suspense account' ELSE '' END, '', 0, at, at + 20, at + 20,
+	CASE i % 500 WHEN 10 THEN 'leg payee is in the suspense account' ELSE '' END, '', 0, at, at + 20, at + 20, at + 20,
 	CASE i % 500 WHEN 10 THEN '{"role":"suspense","amount":{"amount":"1.00","currency":"USD"}}'
 		WHEN 11 THEN '{"refundOf":"t-' || i - 1 || '"}' ELSE '{}' END
 	FROM generate_series(1000001::bigint, 2000000) AS i, LATERAL (SELECT today - (2000001 - i) * 2500 AS at) AS started;
 INSERT INTO payment_names SELECT transaction_id, instance_key FROM payments
-	UNION ALL SELECT 'QK' || instance_key, instance_key FROM payments UNION ALL SELECT '1', instance_key FROM payments
+	UNION ALL SELECT 'QK' || instance_key, instance_key FROM payments
 	UNION ALL SELECT 't-' || instance_key - 1, instance_key FROM payments WHERE instance_key % 500 = 11;
+INSERT INTO payment_names SELECT '1', instance_key, started_at FROM payments
+	UNION ALL SELECT 'former', instance_key, started_at FROM payments WHERE instance_key < 1100000 AND tenant = 'green';
 INSERT INTO instances (key, process_id, version, definition_key, parent_key, state, started_at, ended_at, parent_element_key,
 	business_id, tags, owner) SELECT instance_key, 'pay', 1, 7, 0, 1, started_at, ended_at, 0, '', '', '=' || tenant FROM payments;
 INSERT INTO decision_instances OVERRIDING SYSTEM VALUE
@@ -104,6 +107,9 @@ func consolePages(ctx context.Context, s *Store) map[string]func() error {
 	payments := func(f TransferFilter) func() error {
 		return func() error { return errorOf(s.Transfers(ctx, f, Page{})) }
 	}
+	caller := func(f CallerFilter) func() error {
+		return func() error { return errorOf(CallerPayments(forAllTenants(ctx), s, f, Page{})) }
+	}
 	tasks := func(ended Operator, p Page) func() error {
 		return func() error { return errorOf(find.UserTasks(ctx, where("state", ended, "COMPLETED", "CANCELED"), p)) }
 	}
@@ -112,23 +118,26 @@ func consolePages(ctx context.Context, s *Store) map[string]func() error {
 		"unused decision": func() error {
 			return errorOf(find.DecisionInstances(ctx, where("decisionDefinitionKey", Equal, int64(9)), latest))
 		},
-		"open tasks":     tasks(NotIn, Page{Sort: "creationDate", Ascending: true, Total: true}),
-		"ended tasks":    tasks(In, Page{Sort: "completionDate", Total: true}),
-		"by state":       payments(TransferFilter{States: []string{"IN_DOUBT", "RESERVED"}}),
-		"by party":       payments(TransferFilter{PartyID: "3"}),
-		"by currency":    payments(TransferFilter{Currency: "KES"}),
-		"by error":       payments(TransferFilter{Error: "closed"}),
-		"requests":       payments(TransferFilter{Requests: true}),
-		"processes":      func() error { return errorOf(s.Definitions(ctx, DefinitionFilter{Latest: true}, Page{})) },
-		"overview":       func() error { return errors.Join(errorOf(s.Overview(ctx)), errorOf(s.Volumes(ctx, "24h", time.Now()))) },
-		"30 days":        func() error { return errorOf(s.Volumes(ctx, "30d", time.Now())) },
-		"payments":       payments(TransferFilter{}),
-		"search":         func() error { return errorOf(s.Search(ctx, "t-1500002")) },
-		"search receipt": func() error { return errorOf(s.Search(ctx, "qk1500002")) },
-		"search amount":  func() error { return errorOf(s.Search(ctx, "USD 1.00")) },
-		"search SMS":     func() error { return errorOf(s.Search(ctx, "QK1500002 Confirmed. USD1.00 received from 254708374149")) },
-		"money":          func() error { return errorOf(ReadMoney(ctx, s, "30d", time.Now())) },
-		"suspense":       func() error { return errorOf(OpenSuspense(ctx, s, Period{}, Page{})) },
+		"open tasks":              tasks(NotIn, Page{Sort: "creationDate", Ascending: true, Total: true}),
+		"ended tasks":             tasks(In, Page{Sort: "completionDate", Total: true}),
+		"by state":                payments(TransferFilter{States: []string{"IN_DOUBT", "RESERVED"}}),
+		"by party":                payments(TransferFilter{PartyID: "3"}),
+		"caller by former party":  caller(CallerFilter{Tenant: "green", Party: "former"}),
+		"caller by own account":   caller(CallerFilter{Tenant: "green", Customers: []string{"1"}, CustomersMayBeOthers: true}),
+		"caller by other account": caller(CallerFilter{Tenant: "rare", Customers: []string{"former"}, CustomersMayBeOthers: true}),
+		"by currency":             payments(TransferFilter{Currency: "KES"}),
+		"by error":                payments(TransferFilter{Error: "closed"}),
+		"requests":                payments(TransferFilter{Requests: true}),
+		"processes":               func() error { return errorOf(s.Definitions(ctx, DefinitionFilter{Latest: true}, Page{})) },
+		"overview":                func() error { return errors.Join(errorOf(s.Overview(ctx)), errorOf(s.Volumes(ctx, "24h", time.Now()))) },
+		"30 days":                 func() error { return errorOf(s.Volumes(ctx, "30d", time.Now())) },
+		"payments":                payments(TransferFilter{}),
+		"search":                  func() error { return errorOf(s.Search(ctx, "t-1500002")) },
+		"search receipt":          func() error { return errorOf(s.Search(ctx, "qk1500002")) },
+		"search amount":           func() error { return errorOf(s.Search(ctx, "USD 1.00")) },
+		"search SMS":              func() error { return errorOf(s.Search(ctx, "QK1500002 Confirmed. USD1.00 received from 254708374149")) },
+		"money":                   func() error { return errorOf(ReadMoney(ctx, s, "30d", time.Now())) },
+		"suspense":                func() error { return errorOf(OpenSuspense(ctx, s, Period{}, Page{})) },
 		"instances": func() error {
 			return errorOf(s.Instances(ctx, InstanceFilter{State: "ACTIVE", ProcessID: "pay"}, Page{}))
 		},

@@ -200,3 +200,32 @@ func checkSharedRetention(t *testing.T, proxy *pgcount.Proxy) {
 		}
 	}
 }
+
+// The payments of 271 with the tenant blue lie before and between two windows of other tenants' payments.
+func TestAnIDThatIsBusyAtAnotherTenantIsListedInWindows(t *testing.T) {
+	s := openAt(t, filepath.Join(t.TempDir(), "windows.db"))
+	addPayments(t, s, 1, 3, 1000, "271", "273")
+	addPayments(t, s, 1000, mostRows+5, 2000, "272", "274")
+	addPayments(t, s, 3000, 2, 3000, "271", "273")
+	addPayments(t, s, 4000, mostRows+5, 4000, "271", "273")
+	execute(t, s, "UPDATE payments SET payee_tenant = 'red' WHERE instance_key >= 4000")
+	for _, f := range []CallerFilter{
+		{Tenant: "blue", Party: "271"},
+		{Tenant: "blue", Customers: []string{"273"}, CustomersMayBeOthers: true},
+		{Tenant: "blue", Customers: []string{"9"}, Party: "271"},
+	} {
+		var pages [][]int64
+		for page := (Page{Limit: 4}); len(pages) == 0 || page.After != ""; {
+			found, err := CallerPayments(t.Context(), s, f, page)
+			mustSucceed(t, err)
+			var keys []int64
+			for _, row := range found.Items {
+				keys = append(keys, row.InstanceKey)
+			}
+			pages, page.After = append(pages, keys), found.Next
+		}
+		if got, want := fmt.Sprint(pages), "[[3001 3000] [3 2 1]]"; got != want {
+			t.Errorf("%+v has the pages %s, want %s", f, got, want)
+		}
+	}
+}

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"path/filepath"
+	"regexp"
 	"testing"
 
 	"github.com/payhub/payhub/internal/payment/public"
@@ -22,7 +23,24 @@ func (s *site) callV1(path, body, want string) (p public.Payment) {
 	return p
 }
 
-// Each node is killed in turn, so the payment's partition loses its leader wherever that is.
+// issueKey returns a key of greenbank that an approver has agreed to.
+func (s *site) issueKey(client string) string {
+	s.t.Helper()
+	printed := s.sh("users/operator", "payhub apikey create "+client+" --tenant greenbank --reason test 2>&1")
+	action := uuid.FindString(printed)
+	s.until("users/approver", "payhub action approve "+action+" --reason test || true; payhub action show "+action, ": DONE")
+	return regexp.MustCompile(`phk_\w{8}_\w+`).FindString(printed)
+}
+
+func (s *site) expectAtEachNode(key, status string) {
+	s.t.Helper()
+	for _, address := range s.http {
+		const request = `curl -sS -o /dev/null -w '%%{http_code}' --cacert "$PAYHUB_CA" -H 'Authorization: Bearer %s' https://%s/v1/payments`
+		s.until("tenants/greenbank", fmt.Sprintf(request, key, address), status)
+	}
+}
+
+// Each node is killed in turn, so the payment's partition loses its leader wherever that is. So does that of the issued keys.
 func TestAWaitingEscrowIsReleasedOnceAfterAFailover(t *testing.T) {
 	testkit.Integration(t)
 	db := startPostgres(t)
@@ -43,10 +61,15 @@ func TestAWaitingEscrowIsReleasedOnceAfterAFailover(t *testing.T) {
 	)
 	path := "/payments/" + s.callV1("/payments", order, `"state"`).ID
 	question := s.callV1(path, "", asked).NextAction.ID
+	key := s.issueKey("shop")
+	s.expectAtEachNode(key, "200")
+	s.until("users/operator", "payhub apikey revoke shop --tenant greenbank --reason leaked --id revoke", "")
+	s.expectAtEachNode(key, "401")
 	for id := range s.nodes {
 		s.kill(id)
 		s.start()
 	}
+	s.expectAtEachNode(key, "401")
 	if again := s.callV1(path, "", asked).NextAction.ID; again != question {
 		t.Errorf("the question %s has become %s", question, again)
 	}
