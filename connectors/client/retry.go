@@ -22,8 +22,9 @@ const (
 	maxBackoff = time.Minute
 )
 
-// conclusiveStatuses concern the request itself, so an earlier attempt whose response was lost has had the same one.
-var conclusiveStatuses = []int{400, 404, 405, 409, 410, 413, 415, 422}
+// conclusiveStatuses concern the request itself, so an earlier attempt whose response was lost has had the same one. A conflict
+// does so only with an idempotency key. Without one, the lost attempt may have caused it.
+var conclusiveStatuses = []int{400, 404, 405, 410, 413, 415, 422}
 
 // Do calls any JSON route with retries, and decodes the response into result. idempotencyKey may be empty, and body and result may be nil.
 func (c *Client) Do(ctx context.Context, method, path, idempotencyKey string, body, result any) error {
@@ -37,10 +38,11 @@ func (c *Client) Do(ctx context.Context, method, path, idempotencyKey string, bo
 	mayHaveRun := false
 	for attempt := 1; ; attempt++ {
 		last := c.send(ctx, request, result)
-		if last.err == nil || slices.Contains(conclusiveStatuses, last.status) {
+		isKeyedConflict := last.status == http.StatusConflict && idempotencyKey != ""
+		if last.err == nil || isKeyedConflict || slices.Contains(conclusiveStatuses, last.status) {
 			return last.err
 		}
-		isLost := last.status == 0 || last.status >= http.StatusInternalServerError
+		isLost := last.status == 0 || last.status == http.StatusRequestTimeout || last.status >= http.StatusInternalServerError
 		mayHaveRun = mayHaveRun || isLost && method != http.MethodGet
 		isTransient := isLost || last.status == http.StatusTooManyRequests
 		mayRetry := isTransient && attempt < cmp.Or(c.MaxAttempts, defaultAttempts) && last.retryAfter <= maxBackoff

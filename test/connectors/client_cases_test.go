@@ -50,6 +50,7 @@ var clientCases = []struct {
 		order := d.payout("doubt", payingWallet, "1.25")
 		d.expect(order, "unknown doubt", dropResponse, rejectWith(http.StatusBadGateway, ""), dropResponse)
 		d.expect(order, "unknown doubt", dropResponse, dropKey)
+		d.expect(order, "unknown doubt", rejectWith(http.StatusRequestTimeout, ""), dropKey)
 		d.expect(order, "unknown doubt", dropResponse, rejectWith(http.StatusTooManyRequests, "3600"))
 		d.expectList(clientCommand{Call: "payments", Query: map[string]string{"reference": d.prefix + "doubt"}}, d.idOf(order))
 	}},
@@ -84,14 +85,19 @@ var clientCases = []struct {
 		order.Body.(object)["confirm"] = true
 		id := d.idOf(order)
 		d.expect(clientCommand{Call: "wait", ID: id, Seconds: 1}, "timeout")
-		d.expect(clientCommand{Call: "cancel", ID: id}, "ABORTED")
+		d.expect(clientCommand{Call: "cancel", ID: id}, "ABORTED", dropResponse)
+		order.Key += "-confirmed"
+		d.expect(clientCommand{Call: "confirm", ID: d.idOf(order), Body: object{}}, "payout", dropResponse)
 	}},
 	{"a collection is confirmed and refunded, and the statement has both", func(d driven) {
 		id := d.idOf(clientCommand{Call: "create", Key: "otp", Body: object{
 			"from": object{"type": "MSISDN", "id": otpWallet, "institution": "simrail"}, "to": object{"type": "ACCOUNT_ID", "id": "green-shop"},
 			"amount": "3.75", "currency": "USD", "metadata": object{"order": "17"},
 		}})
-		d.expect(clientCommand{Call: "confirm", ID: id, Body: object{"otp": "123456"}}, "COMMITTED")
+		confirmation := clientCommand{Call: "confirm", ID: id, Body: object{"otp": "123456"}}
+		d.expect(confirmation, "unknown", dropResponse) // The repeat conflicts with what the lost attempt has done.
+		d.expect(clientCommand{Call: "wait", ID: id, Seconds: 60}, "COMMITTED")
+		d.expect(confirmation, "api 409 invalid_state")
 		d.expect(clientCommand{Call: "refund", ID: id, Key: "nothing", Body: object{"amount": "0"}}, "api 400 invalid_request amount")
 		refund := d.idOf(clientCommand{Call: "refund", ID: id, Key: "refund", Body: object{"amount": "0.75"}}, dropResponse)
 		testkit.Eventually(d.T, "the statement has both payments", func() bool {

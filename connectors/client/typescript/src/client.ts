@@ -123,6 +123,10 @@ export class Client {
   }
 
   async *#pages<T>(path: string, query: Query): AsyncGenerator<Page<T>> {
+    for (const [name, value] of Object.entries<unknown>(query)) {
+      // To leave out a filter whose value is missing would list other customers' payments.
+      if (value === undefined || value === null) throw new TypeError(`the query parameter ${name} has no value`);
+    }
     const parameters = new URLSearchParams(query);
     for (;;) {
       const page = await this.request<Page<T>>('GET', `${path}?${parameters.toString()}`);

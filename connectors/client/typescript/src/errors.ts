@@ -26,8 +26,14 @@ export class UnknownOutcomeError extends Error {
     readonly idempotencyKey: string | null,
     cause: unknown,
   ) {
-    super('the outcome is unknown; repeat the call with the same idempotency key', { cause });
+    super(`the outcome is unknown; repeat the call with the same idempotency key: ${rootCause(cause)}`, { cause });
   }
+}
+
+/** fetch says only "fetch failed", and has the reason, such as an unknown certificate, in its cause. */
+function rootCause(error: unknown): string {
+  if (!(error instanceof Error)) return 'no response';
+  return error.cause instanceof Error ? rootCause(error.cause) : error.message;
 }
 
 /** A payment is not final yet, and may still be paid. */

@@ -4,8 +4,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { ApiError, UnknownOutcomeError } from './errors.js';
 import type { Problem } from './generated/types.js';
 
-/** These concern the request itself, so an earlier attempt whose response was lost has had the same status. */
-const conclusiveStatuses = [400, 404, 405, 409, 410, 413, 415, 422];
+/**
+ * These concern the request itself, so an earlier attempt whose response was lost has had the same status. A conflict
+ * does so only with an idempotency key. Without one, the lost attempt may have caused it.
+ */
+const conclusiveStatuses = [400, 404, 405, 410, 413, 415, 422];
 const attemptTimeoutMs = 30_000;
 const firstBackoffMs = 250;
 /** A longer Retry-After ends the call. */
@@ -27,16 +30,17 @@ interface Failure {
 
 /** Returns the JSON value of the response. */
 export async function send(transport: typeof fetch, call: Call, maxAttempts: number): Promise<unknown> {
+  const key = call.headers.get('Idempotency-Key');
   let mayHaveRun = false;
   for (let attempt = 1; ; attempt++) {
     const last = await sendOnce(transport, call);
     if ('value' in last) return last.value;
-    if (conclusiveStatuses.includes(last.status)) throw last.error;
-    const isLost = last.status === 0 || last.status >= 500;
+    if (conclusiveStatuses.includes(last.status) || (last.status === 409 && key)) throw last.error;
+    const isLost = last.status === 0 || last.status === 408 || last.status >= 500;
     mayHaveRun ||= isLost && call.method !== 'GET';
     const isTransient = isLost || last.status === 429;
     if (!isTransient || attempt >= maxAttempts || last.retryAfterMs > maxBackoffMs) {
-      throw mayHaveRun ? new UnknownOutcomeError(call.headers.get('Idempotency-Key'), last.error) : last.error;
+      throw mayHaveRun ? new UnknownOutcomeError(key, last.error) : last.error;
     }
     await sleep(Math.max(backoffMs(attempt), last.retryAfterMs));
   }

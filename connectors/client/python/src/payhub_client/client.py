@@ -43,7 +43,8 @@ class Client:
         max_attempts: int = 6,
     ) -> None:
         self._url = url.removesuffix("/")
-        self._headers = {"Prefer": "wait=5", "Authorization": key and f"Bearer {key}", "Platform-TenantId": tenant}
+        bearer = key and f"Bearer {key.strip()}"  # A key from a file ends in a line break, which an error would quote.
+        self._headers = {"Prefer": "wait=5", "Authorization": bearer, "Platform-TenantId": tenant}
         self._http = http or httpx.Client(timeout=30)
         self._max_attempts = max_attempts
 

@@ -25,8 +25,8 @@ class ApiError(Exception):
 class UnknownOutcomeError(Exception):
     """A call may have taken effect. Repeat it with the same idempotency key, and never with a new one."""
 
-    def __init__(self, idempotency_key: str | None) -> None:
-        super().__init__("the outcome is unknown; repeat the call with the same idempotency key")
+    def __init__(self, idempotency_key: str | None, cause: Exception) -> None:
+        super().__init__(f"the outcome is unknown; repeat the call with the same idempotency key: {cause}")
         self.idempotency_key = idempotency_key
 
 

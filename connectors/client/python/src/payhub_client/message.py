@@ -1,8 +1,9 @@
 """The base class of the generated types."""
 
+from decimal import Decimal
 from typing import Any, Self
 
-from pydantic import BaseModel, ConfigDict
+from pydantic import BaseModel, ConfigDict, SerializerFunctionWrapHandler, field_serializer
 from pydantic.alias_generators import to_camel
 
 
@@ -20,6 +21,10 @@ class Message(BaseModel):
         for name in fields.keys() - cls.model_fields.keys():
             raise TypeError(f"{cls.__name__} has no field {name}")
         return super().__new__(cls)
+
+    @field_serializer("*", mode="wrap", when_used="json")
+    def _without_exponent(self, value: object, serialize: SerializerFunctionWrapHandler) -> object:
+        return format(value, "f") if isinstance(value, Decimal) else serialize(value)
 
     def to_wire(self) -> dict[str, Any]:
         """Returns the message as the API has it."""

@@ -9,7 +9,8 @@ import httpx
 from .errors import ApiError, UnknownOutcomeError
 
 # These concern the request itself, so an earlier attempt whose response was lost has had the same status.
-CONCLUSIVE_STATUSES = {400, 404, 405, 409, 410, 413, 415, 422}
+# A conflict does so only with an idempotency key. Without one, the lost attempt may have caused it.
+CONCLUSIVE_STATUSES = {400, 404, 405, 410, 413, 415, 422}
 FIRST_BACKOFF_SECONDS = 0.25
 # A longer Retry-After ends the call.
 MAX_BACKOFF_SECONDS = 60
@@ -17,6 +18,7 @@ MAX_BACKOFF_SECONDS = 60
 
 def send(http: httpx.Client, request: httpx.Request, max_attempts: int) -> dict[str, Any]:
     """Returns the JSON object of the response."""
+    key = request.headers.get("Idempotency-Key")
     may_have_run = False
     attempt = 0
     while True:
@@ -30,15 +32,15 @@ def send(http: httpx.Client, request: httpx.Request, max_attempts: int) -> dict[
             status, retry_after, failure = response.status_code, _retry_after(response), ApiError(response)
         except (httpx.RequestError, ValueError) as error:
             failure = error
-        if status in CONCLUSIVE_STATUSES:
+        if status in CONCLUSIVE_STATUSES or (status == httpx.codes.CONFLICT and key):
             raise failure
-        is_lost = status == 0 or status >= httpx.codes.INTERNAL_SERVER_ERROR
+        is_lost = status in (0, httpx.codes.REQUEST_TIMEOUT) or status >= httpx.codes.INTERNAL_SERVER_ERROR
         may_have_run = may_have_run or (is_lost and request.method != "GET")
         is_transient = is_lost or status == httpx.codes.TOO_MANY_REQUESTS
         if is_transient and attempt < max_attempts and retry_after <= MAX_BACKOFF_SECONDS:
             time.sleep(max(_backoff(attempt), retry_after))
         elif may_have_run:
-            raise UnknownOutcomeError(request.headers.get("Idempotency-Key")) from failure
+            raise UnknownOutcomeError(key, failure) from failure
         else:
             raise failure
 

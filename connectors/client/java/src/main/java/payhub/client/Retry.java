@@ -15,8 +15,9 @@ import payhub.client.model.Problem;
 /** Sends a request until its outcome is known. */
 record Retry(HttpClient http, int maxAttempts) {
   // These concern the request itself, so an earlier attempt whose response was lost has had the
-  // same status.
-  private static final Set<Integer> CONCLUSIVE = Set.of(400, 404, 405, 409, 410, 413, 415, 422);
+  // same status. A conflict does so only with an idempotency key. Without one, the lost attempt may
+  // have caused it.
+  private static final Set<Integer> CONCLUSIVE = Set.of(400, 404, 405, 410, 413, 415, 422);
   private static final long FIRST_BACKOFF_MILLIS = 250;
   // A longer Retry-After ends the call.
   private static final long MAX_BACKOFF_MILLIS = 60_000;
@@ -25,22 +26,22 @@ record Retry(HttpClient http, int maxAttempts) {
   private record Attempt(JsonNode value, RuntimeException failure, int status, long retryAfter) {}
 
   JsonNode send(HttpRequest request) {
+    String key = request.headers().firstValue("Idempotency-Key").orElse(null);
     boolean mayHaveRun = false;
     for (int attempt = 1; ; attempt++) {
       Attempt last = sendOnce(request);
       if (last.failure() == null) {
         return last.value();
       }
-      if (CONCLUSIVE.contains(last.status())) {
+      if (CONCLUSIVE.contains(last.status()) || (last.status() == 409 && key != null)) {
         throw last.failure();
       }
-      boolean isLost = last.status() == 0 || last.status() >= 500;
+      boolean isLost = last.status() == 0 || last.status() == 408 || last.status() >= 500;
       mayHaveRun |= isLost && !request.method().equals("GET");
       boolean isTransient = isLost || last.status() == 429;
       boolean mayRetry =
           isTransient && attempt < maxAttempts && last.retryAfter() <= MAX_BACKOFF_MILLIS;
       if (!mayRetry || !sleep(Math.max(backoffMillis(attempt), last.retryAfter()))) {
-        String key = request.headers().firstValue("Idempotency-Key").orElse(null);
         throw mayHaveRun ? new UnknownOutcomeException(key, last.failure()) : last.failure();
       }
     }

@@ -6,7 +6,7 @@ public final class UnknownOutcomeException extends RuntimeException {
   private final String idempotencyKey;
 
   UnknownOutcomeException(String idempotencyKey, Throwable cause) {
-    super("the outcome is unknown; repeat the call with the same idempotency key", cause);
+    super("the outcome is unknown; repeat the call with the same idempotency key: " + cause, cause);
     this.idempotencyKey = idempotencyKey;
   }
 
