@@ -48,6 +48,10 @@ func noteBatchEvents(t *transaction, key int64, change *BatchChange, record []by
 		return
 	}
 	for _, moment := range change.Moments {
+		isPlainRetry := b.Order.Retry != nil && !b.Order.Draft
+		if moment.Type == BatchEventHeld && isPlainRetry {
+			continue // A retry is stored as a held batch, but waits for no operator.
+		}
 		b.Type = moment.Type
 		snapshot, err := json.Marshal(b)
 		t.fail(err)

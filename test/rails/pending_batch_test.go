@@ -184,6 +184,11 @@ func TestBatchesHaveAListMetadataAndEvents(t *testing.T) {
 		expectBatches(blue, "")
 		green.call("GET /batches?state=COMPLETED", "", "BatchList", nil, may)
 		green.problem("GET /batches?state=PAID", "", "invalid_request")
+		var unfunded struct{ ID string }
+		green.call("POST /batches", `{"payments":[`+v1Order(greenParty, walletParty, "5000.00", "")+`]}`, "Batch", &unfunded)
+		time.Sleep(5 * time.Second)
+		green.call("POST /batches/"+unfunded.ID+"/retry", "{}", "Batch", nil)
+		time.Sleep(5 * time.Second)
 		var feed struct {
 			Items []struct {
 				Type string
@@ -197,7 +202,8 @@ func TestBatchesHaveAListMetadataAndEvents(t *testing.T) {
 				types = append(types, name)
 			}
 		}
-		if got := strings.Join(types, " "); got != "accepted completed held rejected held accepted cancel_requested" {
+		const ofRetry = " accepted completed accepted completed"
+		if got := strings.Join(types, " "); got != "accepted completed held rejected held accepted cancel_requested"+ofRetry {
 			t.Errorf("the events are %s", got)
 		}
 		for tenant, query := range map[string]string{"greenbank": "", "bluebank": "?include=batches"} {
