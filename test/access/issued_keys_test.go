@@ -17,7 +17,8 @@ func TestStaffIssueListAndRevokeAKeyOnTheCommandLine(t *testing.T) {
 		key := h.run("operator", "apikey", "create", "shop", "--tenant", "greenbank", "--account", "MSISDN/"+greenPhone, "--reason", "new")
 		time.Sleep(2 * time.Second)
 		waiting := h.as("approver", "GET /api/v1/actions?kind=issue-key", "").body
-		action := regexp.MustCompile(`"action":\{[^{]*?"id":"([^"]+)"`).FindStringSubmatch(waiting)
+		actionID := regexp.MustCompile(`"action":\{[^{]*?"id":"([^"]+)"`)
+		action := actionID.FindStringSubmatch(waiting)
 		if action == nil || strings.Contains(waiting, key) {
 			t.Fatalf("the command prints %s, and the approver gets %s", key, waiting)
 		}
@@ -46,6 +47,13 @@ func TestStaffIssueListAndRevokeAKeyOnTheCommandLine(t *testing.T) {
 			t.Errorf("another tenant's operator lists %s", listed)
 		}
 
+		key = h.run("operator", "apikey", "rotate", "shop", "--tenant", "greenbank", "--account", "ACCOUNT_ID/green-shop", "--reason", "moved")
+		time.Sleep(2 * time.Second)
+		waiting = h.as("approver", "GET /api/v1/actions?kind=rotate-key", "").body
+		h.run("approver", "action", "approve", actionID.FindStringSubmatch(waiting)[1], "--reason", "known")
+		time.Sleep(2 * time.Second)
+		h.want(http.StatusOK, shop("GET /v1/accounts/ACCOUNT_ID/green-shop/statement", ""))
+		h.want(http.StatusNotFound, shop("GET /v1/accounts/MSISDN/"+greenPhone+"/balance", ""))
 		h.run("operator", "apikey", "revoke", "shop", "--tenant", "greenbank", "--reason", "leaked")
 		time.Sleep(2 * time.Second)
 		h.want(http.StatusUnauthorized, shop("GET /v1/payments", ""))

@@ -151,6 +151,7 @@ func (f *keyFile) createCommand() *cobra.Command {
 
 func (f *keyFile) rotateCommand() *cobra.Command {
 	var lifetime, overlap time.Duration
+	var accounts []string
 	c := &cobra.Command{
 		Use: "rotate NAME", Short: "create a successor with the same role, and let the old keys expire",
 		Args:    kit.Arguments(1, 1, "the caller's name"),
@@ -168,6 +169,9 @@ func (f *keyFile) rotateCommand() *cobra.Command {
 						keys[i].Expires = end
 					}
 				}
+				if len(accounts) > 0 {
+					newest.Accounts = accounts
+				}
 				if newest.Role == "" {
 					err = kit.Failed("apikey rotate", args[0]+" has no key", "see payhub apikey list")
 				}
@@ -177,10 +181,11 @@ func (f *keyFile) rotateCommand() *cobra.Command {
 	}
 	c.Flags().DurationVar(&lifetime, "expires", keyLifetime, "lifetime of the new key")
 	c.Flags().DurationVar(&overlap, "overlap", 24*time.Hour, "how long the old keys stay valid")
+	c.Flags().StringSliceVar(&accounts, "account", nil, "accounts of the new key, if they are not those of the old one")
 	c.Flags().StringVar(&f.owner, "owner", "", "owner of the new key, if it is not that of the old one")
 	c.Flags().String("tenant", "", "the tenant of a key at the hub")
 	return f.orAtHub(c, func(k hubKey) error {
-		return k.submitNew("rotate", lifetime, map[string]any{"overlapSeconds": int64(overlap.Seconds())})
+		return k.submitNew("rotate", lifetime, map[string]any{"overlapSeconds": int64(overlap.Seconds()), "accounts": accounts})
 	})
 }
 

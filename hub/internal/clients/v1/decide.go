@@ -50,6 +50,8 @@ func (h payments) confirm(r *rest.Request) (rest.Response, error) {
 		err = rest.Errorf(rest.Forbidden, "only the side that has ordered a payment can confirm it")
 	case body.OTP != "":
 		p, err = h.submitOTP(r, p, body.OTP)
+	case next != nil && next.Type == public.ActionOTP:
+		err = invalidState(p, "waits for a one-time password: send it as otp")
 	case isRequest:
 		p, err = h.accept(r, p)
 	default:

@@ -1759,6 +1759,7 @@ paths:
                 sha256: {type: string, description: "of the whole key, in lower-case hex"}
                 days: {type: integer, description: "the key's lifetime from the request on: 90 by default, and at most 365"}
                 overlapSeconds: {type: integer, description: "from the approval on: a day by default, and at most 30 days"}
+                accounts: {type: array, items: {type: string}, description: "replace those of the last key"}
             example: {reason: it expires soon, id: phk_ijklmnop, sha256: e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855}
       responses:
         "200": {$ref: "#/components/responses/AccountAction"}

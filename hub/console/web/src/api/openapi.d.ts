@@ -8041,6 +8041,8 @@ export interface operations {
                     days?: number;
                     /** @description from the approval on: a day by default, and at most 30 days */
                     overlapSeconds?: number;
+                    /** @description replace those of the last key */
+                    accounts?: string[];
                 };
             };
         };

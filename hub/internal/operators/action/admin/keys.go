@@ -48,6 +48,8 @@ type KeyIssue struct {
 type KeyRotation struct {
 	NewKey
 	OverlapSeconds *int64 `json:"overlapSeconds,omitempty"`
+	// Accounts, if there are any, replace those of the last key.
+	Accounts []string `json:"accounts,omitempty"`
 }
 
 // KeyRevocation is the request of [Kinds.RevokeKey]. Key is the id of one key, or the name of a client for all of its keys.
@@ -95,6 +97,9 @@ func (k *Kinds) planKeyRotation(ctx context.Context, _ action.Caller, r KeyRotat
 	}
 	last := earlier[len(earlier)-1]
 	change := apikeys.Change{Accounts: last.Accounts, ReadOnly: last.ReadOnly, OverlapSeconds: defaultOverlap}
+	if len(r.Accounts) > 0 {
+		change.Accounts = r.Accounts
+	}
 	if r.OverlapSeconds != nil {
 		change.OverlapSeconds = *r.OverlapSeconds
 	}

@@ -77,7 +77,8 @@ func (k *Kinds) checkNewKey(a contract.OperatorAction, change apikeys.Change, se
 		case other.ID == change.ID, other.Hash == change.Hash:
 			return action.Conflict("make a new secret", "this key was issued before")
 		case isClients && isActive && !slices.Contains(change.Ends, other.ID):
-			return action.Conflict("rotate that one, or choose another name", "%s has the active key %s", change.Client, other.ID)
+			return action.Conflict("rotate it, with other accounts if needed: under another name, a repeated request would pay again",
+				"%s has the active key %s", change.Client, other.ID)
 		}
 	}
 	return nil
