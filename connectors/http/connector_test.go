@@ -271,3 +271,15 @@ func TestATokenEndpointMustBeAtAListedHost(t *testing.T) {
 		t.Errorf("the job ended with %+v after %d requests", end, len(s.requests()))
 	}
 }
+
+func TestAResponseInUTF16IsReadByItsMark(t *testing.T) {
+	s := newService(t)
+	s.answer = func(w nethttp.ResponseWriter, _ *nethttp.Request) bool {
+		w.Header().Set("Content-Type", "application/json")
+		_, _ = io.WriteString(w, "\xff\xfe[\x001\x00]\x00")
+		return true
+	}
+	if end := call(t, http.Options{}, `{"url":"`+s.URL+`"}`); !strings.Contains(end.Variables, `"body":[1]`) {
+		t.Errorf("the job ended with %+v", end)
+	}
+}

@@ -10,6 +10,8 @@ import (
 	nethttp "net/http"
 	"strings"
 	"unicode/utf8"
+
+	"golang.org/x/text/encoding/unicode"
 )
 
 // maxBody is how much of a response becomes variables, and maxMappedBody how much is read with [Options.LikeCamunda].
@@ -59,8 +61,12 @@ func (c *caller) read(response *nethttp.Response) (output, error) {
 
 // bodyValue converts a body to JSON in valid UTF-8, because the engine accepts nothing else.
 func (c *caller) bodyValue(raw []byte, contentType string) json.RawMessage {
+	charset := charsetOf(contentType)
+	if bytes.HasPrefix(raw, []byte("\xfe\xff")) || bytes.HasPrefix(raw, []byte("\xff\xfe")) {
+		charset = unicode.UTF16(unicode.BigEndian, unicode.ExpectBOM)
+	}
 	// Many services declare ISO-8859-1 and send UTF-8.
-	if charset := charsetOf(contentType); charset != nil && !utf8.Valid(raw) {
+	if charset != nil && !utf8.Valid(raw) {
 		if decoded, err := charset.NewDecoder().Bytes(raw); err == nil {
 			raw = decoded
 		}

@@ -26,7 +26,7 @@ const (
 	HeaderRetryBackoff     = "retryBackoff"
 )
 
-// headerStrict is set by the engine in a strict process. An unknown name or a type error in an expression then raises an incident.
+// headerStrict is set by the engine in a strict process. An unknown name, a null field or a type error then raises an incident.
 const headerStrict = "payhubStrict"
 
 // maxErrorText is how much of an error's text an expression gets to see, as in Camunda's runtime.
@@ -272,7 +272,7 @@ func orEmpty(text string) string {
 
 func (m mapping) evaluate(p *feel.Program, s scope) ([]byte, error) {
 	env := m.newEnv()
-	env.Strict = m.strict
+	env.Strict, env.OnlyNullable = m.strict, "error"
 	v, err := p.Eval(&env, s)
 	if err != nil {
 		return nil, errors.New(env.AppendWarnings(err.Error()))

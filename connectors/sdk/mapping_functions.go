@@ -27,12 +27,12 @@ var errorFunctions = []struct {
 func withErrorFunctions(text string) string {
 	text = strings.TrimPrefix(text, "=")
 	var b strings.Builder
-	b.WriteString("{")
+	b.WriteString("get value({") // A path would fail a strict evaluation if the outcome is null.
 	for _, f := range errorFunctions {
 		text = fillCalls(text, f.name, len(f.parameters))
 		b.WriteString(f.name + ": function(" + strings.Join(f.parameters, ", ") + ") " + f.body + ", ")
 	}
-	b.WriteString("outcome: (" + text + "\n)}.outcome")
+	b.WriteString("outcome: (" + text + "\n)}, \"outcome\")")
 	return b.String()
 }
 

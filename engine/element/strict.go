@@ -14,8 +14,13 @@ func strictOptions(view *state.View, processInstance int64) (options feel.Contex
 		return options, false
 	}
 	options, _ = feel.FromValidJSON(view.Value(variable.Value)).AsContext()
-	asked, _ := options.Get(record.StrictProcess)
-	return options, asked.Equal(feel.Bool(true))
+	return options, textOption(options, record.StrictProcess) != ""
+}
+
+func textOption(options feel.Context, name string) string {
+	value, _ := options.Get(name)
+	text, _ := value.AsString()
+	return text
 }
 
 // eval evaluates an expression of the element. In a strict instance, an unknown name or a type error fails it instead of giving null.
@@ -24,10 +29,9 @@ func (x *Execution) eval(e *feel.Expression, scope feel.Scope) (feel.Value, *Fai
 		return eval(x.Step, e, scope)
 	}
 	if options, strict := strictOptions(x.View, x.Value.ProcessInstanceKey); strict {
-		amount, _ := options.Get(record.StrictAmount)
 		x.Env.Strict = true
-		x.Env.Numeral, _ = amount.AsString()
-		defer func() { x.Env.Strict, x.Env.Numeral = false, "" }()
+		x.Env.Numeral, x.Env.OnlyNullable = textOption(options, record.StrictAmount), textOption(options, record.StrictProcess)
+		defer func() { x.Env.Strict, x.Env.Numeral, x.Env.OnlyNullable = false, "", "" }()
 	}
 	return eval(x.Step, e, scope)
 }

@@ -49,6 +49,8 @@ type Env struct {
 	Strict bool
 	// Numeral is a string of the input that stands for a number. A strict evaluation ends where it would be misordered.
 	Numeral string
+	// OnlyNullable, if set, is the only variable whose fields may be null. A strict evaluation ends at any other path that gives null.
+	OnlyNullable string
 	// Observe, if set, gets each warning with the text of its expression. It must not evaluate with this Env.
 	Observe func(source string, w Warning)
 

@@ -4,7 +4,25 @@ func compilePath(c *compiler, e *path) node {
 	c.noteRead(e)
 	of, key := c.compile(e.of), e.key
 	dmn := c.profile == DMN
-	return func(m *machine) Value { return memberOf(m, of(m), key, dmn) }
+	root := rootOf(e)
+	return func(m *machine) Value {
+		v := memberOf(m, of(m), key, dmn)
+		if m.strict && v.kind == KindNull {
+			checkNullField(m, root, key)
+		}
+		return v
+	}
+}
+
+// rootOf returns the name with which a path starts, or "" if it starts with another expression.
+func rootOf(e expr) string {
+	switch e := e.(type) {
+	case *path:
+		return rootOf(e.of)
+	case *nameRef:
+		return e.name
+	}
+	return ""
 }
 
 // memberOf reads a key of a context, of every item of a list, or a property of a temporal value.

@@ -9,6 +9,7 @@ const (
 	// StrictNames is the option that makes a table with one output return it under its name.
 	StrictNames = "names"
 	// StrictProcess is the option that makes every expression of a process instance strict, if that instance has the variable itself.
+	// Its value names the only variable whose fields may be null.
 	// Its jobs then get the header [StrictVariable], so that a connector evaluates their headers strictly too.
 	StrictProcess = "process"
 	// StrictFailure precedes the cause in the failure message of such an evaluation. That cause quotes no values.

@@ -157,3 +157,34 @@ func TestAScreeningNeedsACaseThatShowsWhomItAsksAbout(t *testing.T) {
 		t.Errorf("a hook that asks about the payer gets %q", got)
 	}
 }
+
+func TestAScreeningThatFailsOpenIsNamed(t *testing.T) {
+	const listed = `  - mocks: {call: {sent: name, response: {headers: {ETag: "1"}, body: {listed: true}}}}
+    expect: {state: ABORTED}`
+	const (
+		onlyListed = `<boundaryEvent id="hit" attachedToRef="call"><errorEventDefinition errorRef="listed"/></boundaryEvent>`
+		declared   = `<error id="listed" errorCode="LISTED"/><process id="wait"`
+		toYes      = `<sequenceFlow id="open" sourceRef="other" targetRef="yes"/><boundaryEvent id="other" attachedToRef="call">`
+		timer      = `<timerEventDefinition><timeDuration>P7D</timeDuration></timerEventDefinition>`
+		hit        = `<boundaryEvent id="hit" attachedToRef="call"><errorEventDefinition/></boundaryEvent>`
+	)
+	for _, c := range []struct {
+		want, checks string
+		changes      []string
+	}{
+		{"", "true", []string{"=if listed then", "=if listed = true then"}},
+		{"call gets an empty response", "false", []string{"=if listed then", "=if listed = true then"}},
+		{"call does not respond, call gets an empty response", "true", []string{hit, hit + toYes + timer + "</boundaryEvent>"}},
+		{"call gets the status 401", "true", []string{
+			hit, onlyListed + toYes + "<errorEventDefinition/></boundaryEvent>", `<process id="wait"`, declared,
+		}},
+	} {
+		setup := strings.Replace(screened, "{hooks:", "{checks: {strictHooks: "+c.checks+"}, hooks:", 1)
+		report := runScreening(t, "settings: init"+setup+listed, c.changes...)
+		mustPass(t, report)
+		got := strings.Join(report.Warnings, ", ")
+		if strings.ReplaceAll(got, "the screening hook screen allows a payment that it must reject if ", "") != c.want {
+			t.Errorf("the warnings are %q, want %q", got, c.want)
+		}
+	}
+}

@@ -110,6 +110,9 @@ func (r *run) lease(jobType string, most int) (*record.JobBatch, error) {
 }
 
 func (r *run) respond(ctx context.Context, w *work, with response) error {
+	if !r.hasWorker(w) {
+		r.screenings.noteMock(w, with)
+	}
 	switch {
 	case with.Fault == faultTimeout:
 		return nil
@@ -130,7 +133,6 @@ func (r *run) respond(ctx context.Context, w *work, with response) error {
 	if err := r.activate(w); err != nil {
 		return err
 	}
-	r.screenings.respondedBlindly = r.screenings.respondedBlindly || isREST(w.jobType) && with.Sent == ""
 	if with.Fault == faultNone && r.hub.serves(w.jobType) {
 		return r.hub.perform(ctx, w.key, w.job)
 	}

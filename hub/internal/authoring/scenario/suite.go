@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -23,7 +24,7 @@ import (
 type Report struct {
 	Cases    []Result   `json:"cases"`
 	Coverage []Coverage `json:"coverage"`
-	// Warnings say what the cases leave untested.
+	// Warnings are about screening hooks that are untested, or that allow a payment when a step fails.
 	Warnings []string `json:"warnings,omitempty"`
 }
 
@@ -75,8 +76,6 @@ type suite struct {
 	own      []string
 	formulas map[string]map[string][]string
 	taken    map[*bpmn.SequenceFlow]bool
-	// testedScreenings has the screening hooks that have run, and is true for those that a case shows to reject.
-	testedScreenings map[string]bool
 	// startTimers are those that the deployment has scheduled, by the id of their process.
 	startTimers map[string][]*state.Timer
 	// ledgerClock is that of the current case.
@@ -89,7 +88,6 @@ func stoppedClock() time.Time { return start }
 // means that the cases could not be run.
 func Run(ctx context.Context, wire Wiring, models []sdk.Resource, covered []string, files []*File) (_ *Report, err error) {
 	s := &suite{wire: wire, ledgerClock: stoppedClock, processes: map[string]*bpmn.Process{}, taken: map[*bpmn.SequenceFlow]bool{}}
-	s.testedScreenings = map[string]bool{}
 	deployed, err := s.deploy(models)
 	if err != nil {
 		return nil, fmt.Errorf("the models cannot be deployed: %w", err)
@@ -105,11 +103,24 @@ func Run(ctx context.Context, wire Wiring, models []sdk.Resource, covered []stri
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, shared.Close()) }()
-	report := &Report{}
+	report, runs := &Report{}, 0
+	play := func(c *testCase) (Result, screenings) {
+		runs++
+		return s.runCase(ctx, c, books{shared, runs, c.Setup.Tenants}, deployed)
+	}
+	trial := screeningTrial{tested: map[string]bool{}, rerun: func(c *testCase) screenings {
+		taken := maps.Clone(s.taken) // Only the author's cases count for the coverage.
+		_, shown := play(c)
+		s.taken = taken
+		return shown
+	}}
 	for _, file := range files {
 		for i := range file.cases {
 			c := &file.cases[i]
-			result := s.runCase(ctx, c, books{shared, len(report.Cases), c.Setup.Tenants}, deployed)
+			result, shown := play(c)
+			if len(result.Problems) == 0 {
+				trial.add(c, shown)
+			}
 			if ctx.Err() != nil {
 				return nil, ctx.Err()
 			}
@@ -120,16 +131,16 @@ func Run(ctx context.Context, wire Wiring, models []sdk.Resource, covered []stri
 	for _, id := range slices.Sorted(slices.Values(covered)) {
 		report.Coverage = append(report.Coverage, s.coverage(id))
 	}
-	report.Warnings = s.untestedScreenings()
+	report.Warnings = trial.warnings()
 	return report, nil
 }
 
-func (s *suite) runCase(ctx context.Context, c *testCase, b books, deployed []record.Row) Result {
+func (s *suite) runCase(ctx context.Context, c *testCase, b books, deployed []record.Row) (Result, screenings) {
 	began := time.Now()
 	r := &run{
 		testCase: c, suite: s, books: b,
 		incidents: map[int64]string{}, used: map[string]int{}, visited: map[string]bool{}, changedSteps: map[string]bool{},
-		screenings: screenings{rejected: map[string]bool{}},
+		screenings: newScreenings(),
 	}
 	r.places = &places{run: r, decided: map[string]rail.Result{}}
 	r.places.paymentOf = r.places.inProgress
@@ -148,21 +159,18 @@ func (s *suite) runCase(ctx context.Context, c *testCase, b books, deployed []re
 	disconnect, err := r.connect()
 	if err != nil {
 		result.Problems = []string{err.Error()}
-		return result
+		return result, r.screenings
 	}
 	defer disconnect()
 	result.Problems = r.play(ctx)
 	allowed, forbidden := r.reportNulls()
 	result.Nulls, result.Problems = allowed, append(result.Problems, forbidden...)
 	r.warnOfIgnoredSettings()
-	if len(result.Problems) == 0 {
-		s.noteScreenings(r.screenings)
-	}
 	if c.settings != nil && len(result.Problems) == 0 {
 		result.Outcome = r.outcome(ctx)
 	}
 	result.Warnings, result.Duration = append(r.warnings(), r.warned...), time.Since(began)
-	return result
+	return result, r.screenings
 }
 
 // deploy returns the state of an engine that has the models.

@@ -154,7 +154,7 @@ func (s Screener) call(ctx context.Context, key sdk.OnceKey, r contract.HookRequ
 		}
 		options := map[string]any{record.StrictAmount: amount.Value}
 		if r.Run.StrictInput != nil {
-			variables["payment"], options[record.StrictProcess] = r.Run.StrictInput, true
+			variables["payment"], options[record.StrictProcess] = r.Run.StrictInput, "payment"
 		}
 		variables[record.StrictVariable] = options
 	}
