@@ -27,6 +27,10 @@ func TestCommandsShowStaffWhatTheConsoleDoes(t *testing.T) {
 				}
 			}
 		}
+		out, _ := h.command([]string{"PAYHUB_TOKEN=" + h.idp.Token("operator")}, "payment", "show", "req_UNKNOWN")
+		if strings.Contains(out, "permission") || strings.Contains(h.log.String(), `management="GET /channel/transfer/`) {
+			t.Errorf("payment show has tried a route that is not for staff: %s\n%s", out, h.log.String())
+		}
 		h.want(http.StatusForbidden, h.as("red-operator", "GET /batch/Summary/"+batch, "", "Platform-TenantId", "greenbank"))
 		h.want(http.StatusNotFound, h.as("red-operator", "GET /batch/Summary/"+batch, "", "Platform-TenantId", "redbank"))
 		if out, code := h.command([]string{"PAYHUB_TOKEN=" + h.idp.Token("red-operator")}, "instance", "show", instance); code == 0 {

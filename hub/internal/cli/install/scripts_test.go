@@ -40,6 +40,7 @@ func TestTheScriptsForContainers(t *testing.T) {
 			target: Compose, command: "restore.sh", mocks: map[string]string{"docker": "exit 1"},
 			want: `^No node could read the backups.*\n$`, fails: true,
 		},
+		{target: Compose, command: "restore.sh --from copy", want: `^The nodes restore from their backup.store.*\n$`, fails: true},
 		{target: Compose, command: "restore.sh --dry-run", want: `^This script replaces .*\n$`, fails: true},
 		{
 			target: Helm, command: "restore.sh --backup 7",

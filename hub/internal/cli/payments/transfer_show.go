@@ -7,6 +7,7 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -14,6 +15,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/cli/kit"
 	"github.com/payhub/payhub/hub/internal/operators/backoffice"
+	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/ops"
 )
 
@@ -62,8 +64,15 @@ func transferShowCommand(a *kit.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
+			isStaff := lacksPaymentAPI(c.Context(), a)
+			if isStaff && details == nil {
+				if details, err = awaitStored(c.Context(), a, id); err != nil {
+					return err
+				}
+			}
 			shown := shownTransfer{Details: details}
-			if d := shown.Details; d != nil && (d.Tenant == "" || d.Request) { // the payment API knows only what was sent to it as a transfer
+			// The payment API knows only what was sent to it as a transfer.
+			if d := shown.Details; d != nil && (isStaff || d.Tenant == "" || d.Request) {
 				shown.TransactionID, shown.TransferState = d.TransactionID, d.State
 				if d.Request && d.Details.TransferID != "" { // an accepted request has the state of its payment, as in the payment API
 					shown.TransferState = cmp.Or(transferDetails(c.Context(), a, d.Details.TransferID), d).State
@@ -103,6 +112,29 @@ func transferShowCommand(a *kit.App) *cobra.Command {
 	}
 	c.Flags().StringVar(&tenant, "tenant", "greenbank", "the payer's tenant; needed only if the operations store does not have the payment")
 	return c
+}
+
+// lacksPaymentAPI reports whether the caller has roles, and that of a payment client is not among them. Its call of the payment API
+// would be audited as a denied attempt.
+func lacksPaymentAPI(ctx context.Context, a *kit.App) bool {
+	var me struct {
+		Roles []auth.Role `json:"roles"`
+	}
+	err := a.CallHTTP(ctx, "payment show", kit.HTTPCall{Method: http.MethodGet, Path: "/v2/authentication/me"}, &me)
+	return err == nil && len(me.Roles) > 0 && !slices.Contains(me.Roles, auth.PaymentClient)
+}
+
+// awaitStored gives the operations store a moment to list a new payment.
+func awaitStored(ctx context.Context, a *kit.App, id string) (*ops.Transfer, error) {
+	details, err := awaitDetails(ctx, a, id, time.Second, func(*ops.Transfer) bool { return true })
+	switch {
+	case details != nil:
+		return details, nil
+	case err != nil && !kit.HasStatus(err, http.StatusNotFound):
+		return nil, err
+	}
+	return nil, kit.Failed("payment show", fmt.Sprintf("%q is not in the operations store", id),
+		"pass the whole id that payhub returned, not your own --id. For the id of a repeated request, search the nodes' logs")
 }
 
 // transferState reads a payment from the engine. It uses /channel, because the commands print that API's states and error codes.

@@ -97,7 +97,10 @@ func (s *Server) serve(route Route, w http.ResponseWriter, r *http.Request) {
 	}
 	if err != nil {
 		p := problemOf(err)
-		response, attrs = p.response(), append(attrs, "errorCode", p.Code, "cause", p.Cause)
+		response, attrs = p.response(), append(attrs, "errorCode", p.Code)
+		if p.Cause != nil {
+			attrs = append(attrs, "cause", p.Cause)
+		}
 	}
 	switch {
 	case response.Status >= http.StatusInternalServerError:
