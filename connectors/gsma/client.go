@@ -74,8 +74,11 @@ const maxAnswer = 1 << 20
 // ErrNotSent marks an error after which the request surely did not reach the provider.
 var ErrNotSent = errors.New("gsma: the request did not reach the provider (it may be repeated)")
 
+// errUnattributed marks a 429 without the provider's own error code. A gateway may send one after the provider has executed the request.
+var errUnattributed = errors.New("the request may have been executed")
+
 // call sends one request. An answer that is not a success is the *Error it carries, or an error that says nothing about what the
-// provider did, unless it is ErrNotSent or *sdk.Busy.
+// provider did, unless it is ErrNotSent, or *sdk.Busy without errUnattributed.
 func (c *Client) call(ctx context.Context, method, path string, header http.Header, body, into any) (status int, err error) {
 	ctx, cancel := context.WithTimeout(ctx, c.config.Timeout)
 	defer cancel()
@@ -117,6 +120,9 @@ func (c *Client) failure(method, path string, response *http.Response, text []by
 	switch status := response.StatusCode; {
 	case status == http.StatusTooManyRequests || said.is("rateLimitError"):
 		after, _ := limit.RetryAfter(response.Header, c.config.Now())
+		if !said.is("rateLimitError") {
+			what = fmt.Errorf("%w: %w", what, errUnattributed)
+		}
 		return &sdk.Busy{After: after, Cause: what}
 	case status/100 == 4 && said.is("requestDeclined"): // by the debit party; it comes with 401
 		return said

@@ -114,6 +114,9 @@ func TestNothingWasSent(t *testing.T) {
 		c := against(t, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 			w.Header().Set("Retry-After", "7")
 			w.WriteHeader(status)
+			if status == http.StatusTooManyRequests {
+				_, _ = w.Write([]byte(`{"errorCategory":"businessRule","errorCode":"rateLimitError"}`))
+			}
 		}))
 		if _, err := c.Transfer(t.Context(), transfer("t1")); !check(err) {
 			t.Errorf("%d: %v", status, err)

@@ -56,6 +56,8 @@ func (c *Client) Transfer(ctx context.Context, r TransferRequest) (Answer, error
 			return became, nil
 		}
 		return Answer{Result: refusal(said), Declined: true}, nil
+	case errors.Is(err, errUnattributed):
+		return doubt(err), nil
 	case errors.Is(err, ErrNotSent) || errors.As(err, &busy):
 		return Answer{}, err
 	case err != nil:

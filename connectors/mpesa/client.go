@@ -175,7 +175,7 @@ func (c *Client) do(r *http.Request, into any) error {
 			return fmt.Errorf("mpesa: %s returned %d and no JSON object", r.URL.Path, status)
 		}
 		return nil
-	case status == http.StatusTooManyRequests || said.throttled():
+	case said.throttled() || isPolicyLimit(text): // Any other 429 may come from a gateway after M-PESA has executed the request.
 		after, _ := limit.RetryAfter(response.Header, c.config.Now())
 		return &sdk.Busy{After: after, Cause: said}
 	case status == http.StatusUnauthorized || status == http.StatusForbidden || said.invalidToken():

@@ -130,7 +130,8 @@ func TestPushAnswers(t *testing.T) {
 			return errors.As(err, &busy) && busy.After == 7*time.Second
 		},
 	} {
-		if _, err := against(t, answering(nil, status, ""), "https://hub.example/cb").Push(t.Context(), push("10", "KES")); !check(err) {
+		body := map[int]string{429: `{"fault":{"detail":{"errorcode":"policies.ratelimit.SpikeArrestViolation"}}}`}[status]
+		if _, err := against(t, answering(nil, status, body), "https://hub.example/cb").Push(t.Context(), push("10", "KES")); !check(err) {
 			t.Errorf("%d: %v", status, err)
 		}
 	}

@@ -1,6 +1,7 @@
 package mpesa
 
 import (
+	"encoding/json"
 	"strings"
 
 	"github.com/payhub/payhub/flows/contract"
@@ -72,3 +73,13 @@ func (f *Fault) invalidToken() bool { return f.Code == "404.001.03" || f.Code ==
 
 // throttled reports a spike arrest or a quota violation, which Daraja sends with status 500.
 func (f *Fault) throttled() bool { return f.Code == "500.003.02" || f.Code == "500.003.03" }
+
+// isPolicyLimit reports the same two limits in the form of Apigee, which serves Daraja and applies them before it forwards a request.
+func isPolicyLimit(body []byte) bool {
+	var response struct {
+		Fault struct{ Detail struct{ ErrorCode string } }
+	}
+	_ = json.Unmarshal(body, &response) // Any other body has no code.
+	code := response.Fault.Detail.ErrorCode
+	return code == "policies.ratelimit.SpikeArrestViolation" || code == "policies.ratelimit.QuotaViolation"
+}

@@ -177,7 +177,8 @@ type Result struct {
 	// payout again, on the next rail or later. Without a Scope it pauses all payouts until an operator resumes the rail, which is right
 	// only for a credential that further requests would lock.
 	Halted bool
-	// Busy goes with NotSent if a rate limit is the cause. payhub slows down, and the operation waits for its turn.
+	// Busy is set if a rate limit is the cause, and makes payhub slow down. It goes with NotSent only for the provider's own code. A bare
+	// 429 is Unknown, because a gateway may send one after the provider has executed the request.
 	Busy bool
 	// Scope says what a failure concerns.
 	Scope Scope

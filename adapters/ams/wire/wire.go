@@ -30,6 +30,8 @@ type Request struct {
 	Padding int
 	// Stream, unless nil, reads an answer with the status 200 as it arrives, however long it is. The Reply has no Body then.
 	Stream func(io.Reader) error
+	// AnyStatus returns a 429 as a Reply. Set it if the 429 may come from a gateway whose system has executed the request.
+	AnyStatus bool
 }
 
 // Reply is what came back, whatever its status.
@@ -88,7 +90,7 @@ func Call(ctx context.Context, client *http.Client, request Request) (Reply, err
 	if err != nil {
 		return Reply{}, fmt.Errorf("read the response: %w", err)
 	}
-	if answer.StatusCode == http.StatusTooManyRequests {
+	if answer.StatusCode == http.StatusTooManyRequests && !request.AnyStatus {
 		_, busy, _ := limit.Refused(answer, time.Now())
 		return Reply{}, NotSent{busy}
 	}

@@ -152,7 +152,7 @@ func result(op rail.Operation, a api.Answer) rail.Result {
 	case a.Accepted:
 		return rail.Result{State: rail.Pending, ProviderReference: a.ServerCorrelationID}
 	}
-	return rail.Result{Reason: explain("the provider gave no response, or one with an unlisted code", a.Cause)}
+	return rail.Result{Busy: sdk.IsBusy(a.Cause), Reason: explain("the provider gave no response, or one with an unlisted code", a.Cause)}
 }
 
 // explain adds the provider's own words to a reason. The rest of an error may name an address.

@@ -14,7 +14,6 @@ import (
 	"fmt"
 	"log/slog"
 	"net/http"
-	"net/http/httptrace"
 	"net/url"
 	"strings"
 	"sync/atomic"
@@ -273,17 +272,12 @@ func (r *Rail) call(ctx context.Context, route string, request wire.Request, int
 		request.Header.Set("Authorization", token.Type()+" "+accessToken)
 	}
 	request.URL = r.url + request.URL
-
-	// Package wire counts a 429 as not sent. An adapter may pass one on after its provider has accepted the operation.
-	var connected atomic.Bool
-	traced := httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { connected.Store(true) }})
-	reply, err := wire.Call(limit.Patient(traced), r.client, request)
+	request.AnyStatus = true // An adapter may pass a 429 on after its provider has accepted the operation.
+	reply, err := wire.Call(limit.Patient(ctx), r.client, request)
 	switch {
-	case wire.IsNotSent(err) && !connected.Load():
+	case wire.IsNotSent(err):
 		busy := errors.Is(err, limit.ErrRate) || errors.Is(err, limit.ErrBulkhead)
 		return r.failed(failure{reason: route + " could not be sent to the adapter", notSent: true, busy: busy}, err)
-	case wire.IsNotSent(err):
-		reply.Status = http.StatusTooManyRequests
 	case err != nil:
 		return r.failed(failure{reason: route + " got no response from the adapter"}, err)
 	}

@@ -234,9 +234,13 @@ func failure(err error) rail.Result {
 		reason := providertext.Append("M-PESA cannot be reached, or issues no token", providertext.Of(err))
 		return rail.Result{State: rail.NotSent, Scope: rail.ScopePlace, Reason: reason}
 	case errors.As(err, &fault):
-		return rail.Result{Scope: rail.ScopeOfStatus(fault.Status), Reason: "M-PESA returned " + describe(fault)}
+		return rail.Result{Scope: rail.ScopeOfStatus(fault.Status), Busy: isRateLimited(fault), Reason: "M-PESA returned " + describe(fault)}
 	}
 	return rail.Result{Reason: "M-PESA gave no usable response"}
+}
+
+func isRateLimited(fault *daraja.Fault) bool {
+	return fault != nil && fault.Status == http.StatusTooManyRequests
 }
 
 func describe(fault *daraja.Fault) string {

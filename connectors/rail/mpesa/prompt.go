@@ -28,7 +28,9 @@ func (r *Rail) prompt(ctx context.Context, op rail.Operation) rail.Result {
 	if err != nil {
 		return failure(err)
 	}
-	return promptResult(answer)
+	result := promptResult(answer)
+	result.Busy = isRateLimited(answer.Fault)
+	return result
 }
 
 // followPrompt keeps a receipt that the operation already has, because version 1 of the query returns none.

@@ -3,6 +3,7 @@ package mtn
 import (
 	"encoding/json"
 	"fmt"
+	"net/http"
 
 	"github.com/payhub/payhub/adapters/ams/wire"
 	"github.com/payhub/payhub/connectors/rail"
@@ -72,7 +73,7 @@ func (p problem) explain(reason string) string { return providertext.Append(reas
 func unlisted(reply wire.Reply) rail.Result {
 	p := problemOf(reply)
 	reason := p.explain(fmt.Sprintf("MTN returned HTTP %d with the code %.40q", reply.Status, p.Code))
-	return rail.Result{Scope: rail.ScopeOfStatus(reply.Status), Reason: reason}
+	return rail.Result{Scope: rail.ScopeOfStatus(reply.Status), Busy: reply.Status == http.StatusTooManyRequests, Reason: reason}
 }
 
 // reason is a code, or an object with one.

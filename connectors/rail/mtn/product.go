@@ -86,6 +86,7 @@ func (p *product) call(ctx context.Context, request wire.Request) (reply wire.Re
 	if p == nil {
 		return reply, &rail.Result{State: rail.NotSent, Reason: "the rail has no credentials for this product"}
 	}
+	request.AnyStatus = true // MTN documents no response that proves a rate limit has stopped a request.
 	for range 2 {
 		token, err := p.tokens.Token(ctx)
 		if err != nil {

@@ -125,6 +125,8 @@ func (s *Simulator) serve(w http.ResponseWriter, r *http.Request, route func(fie
 	status, response := fault(http.StatusNotFound, "404.001.03", "Invalid Access Token")
 	switch {
 	case body.fault == sim.Unauthorized:
+	case body.fault == sim.Busy:
+		status, response = spikeArrest()
 	case body.fault == InternalError:
 		status, response = fault(http.StatusInternalServerError, "500.002.1001", "Internal Server Error")
 	case r.Header.Get("Authorization") == "Bearer "+token(s.tokens.Load()):
@@ -155,6 +157,8 @@ func respond(w http.ResponseWriter, status int, body any) {
 func fault(status int, code, message string) (int, any) {
 	return status, object{"requestId": "1-1-1", "errorCode": code, "errorMessage": message}
 }
+
+func spikeArrest() (int, any) { return fault(http.StatusTooManyRequests, "500.003.02", "Spike arrest") }
 
 // Close waits for the callbacks that are under way.
 func (s *Simulator) Close() {

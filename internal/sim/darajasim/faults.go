@@ -15,11 +15,11 @@ func System() sim.System {
 	return sim.System{
 		Name: "mpesa",
 		Operations: map[string][]string{
-			"payout":     {sim.Unauthorized, sim.Forbidden, InternalError},
-			"refund":     {sim.Unauthorized, sim.Forbidden, InternalError},
-			"collect":    {sim.Unauthorized},
-			"query":      {sim.Unauthorized, sim.Lagging},
-			"other":      {sim.Unauthorized},
+			"payout":     {sim.Busy, sim.Unauthorized, sim.Forbidden, InternalError},
+			"refund":     {sim.Busy, sim.Unauthorized, sim.Forbidden, InternalError},
+			"collect":    {sim.Busy, sim.Unauthorized},
+			"query":      {sim.Busy, sim.Unauthorized, sim.Lagging},
+			"other":      {sim.Busy, sim.Unauthorized},
 			"token":      nil,
 			sim.Callback: nil,
 		},

@@ -38,7 +38,7 @@ func (s *Simulator) prompt(f fields) (int, any) {
 	case http.StatusInternalServerError:
 		return fault(status, "500.001.1000", "System error")
 	case http.StatusTooManyRequests:
-		return fault(status, "500.003.02", "Spike arrest")
+		return spikeArrest()
 	}
 	s.add(t)
 	return status, t.withIDs(object{"ResponseCode": "0", "ResponseDescription": "Success. Request accepted for processing"})

@@ -240,6 +240,9 @@ func (d *delivery) judge(o *payment.Operation, answer rail.Result, traits rail.C
 	if o.State == payment.Pending && answer.State != rail.None { // a failed query does not cast doubt on what the place has accepted
 		limit = traits.MaxPending
 	}
+	if answer.Busy && d.payment.PlaceOf(o).OnRail() { // The rail works, and gives the outcome once its rate limit allows.
+		limit = traits.MaxPending
+	}
 	if age < limit {
 		return nil
 	}

@@ -32,7 +32,7 @@ func (u unsent) send(ctx context.Context) *payment.Result {
 	if answer.State == rail.NotSent && payment.MayPark(u.payment, o) {
 		return u.park(ctx, answer)
 	}
-	if answer.State == rail.Unknown { // most lost responses are cleared up here, without another delivery
+	if answer.State == rail.Unknown && !answer.Busy { // most lost responses are cleared up here, without another delivery
 		if queried := u.at.query(ctx, o); queried.State != rail.None {
 			answer = queried
 		}

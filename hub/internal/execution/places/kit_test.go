@@ -57,10 +57,7 @@ func passesKit(t *testing.T, open func(*testing.T, *railtest.Subject, *http.Clie
 			if slices.ContainsFunc(skips, func(part string) bool { return strings.Contains(check.Name, part) }) {
 				want = railtest.Skipped
 			}
-			r := check.RunThrough(t.Context(), s, proxies)
-			// A known gap: these rails take a 429 as proof that the request was not started. The kit tries that fault last.
-			trusts429 := strings.HasPrefix(r.Found, "after HTTP 429") && strings.Contains(r.Found, "is notSent")
-			if r.State != want && !trusts429 {
+			if r := check.RunThrough(t.Context(), s, proxies); r.State != want {
 				t.Errorf("%s, want %s: %s", r.State, want, r.Found)
 			}
 		}
