@@ -58,6 +58,13 @@ var cases = []dayCase{
 		d.inject(sim.Fault{Kind: darajasim.InternalError, Target: "mpesa/payout"}, 0, 20*second)
 		d.stream(toMPESA, 5, second, 10*second)
 	}},
+	{name: "rate-limits", play: func(d *Day, _ *devHub) {
+		for _, rail := range []string{mpesa, mtn} {
+			d.inject(sim.Fault{Kind: sim.Busy, Target: rail + "/*", PerSecond: 1}, 0, minute)
+			d.payroll(way{payout, Amber, rail}, 10, second)
+			d.stream(way{prompt, rail, Amber}, 3, 0, 50*second)
+		}
+	}, leastCommitted: 100},
 	{name: "collections-in-an-outage", play: func(d *Day, _ *devHub) {
 		for _, rail := range []string{mpesa, mtn} {
 			d.inject(sim.Fault{Kind: sim.Refused, Target: rail + "/*"}, 5*second, 90*second)

@@ -67,3 +67,23 @@ func TestASlowLookupSucceeds(t *testing.T) {
 		c.expectBooks("green-1 999.00")
 	})
 }
+
+func TestRateLimitedLookupsLeaveTheRailUp(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		limitedUntil := time.Now().Add(time.Minute)
+		c := startWith(t, `"partyLookup":true`, map[string]http.HandlerFunc{"GET /parties": func(w http.ResponseWriter, _ *http.Request) {
+			if time.Now().Before(limitedUntil) {
+				w.WriteHeader(http.StatusTooManyRequests)
+			}
+			fmt.Fprint(w, `{"state":"done","name":"Ada Obi"}`)
+		}})
+		for range 5 {
+			c.payment(createPayment, v1Order(greenParty, walletParty, "1", ""))
+			time.Sleep(5 * time.Second)
+		}
+		if places := c.Ask(http.MethodGet, "/api/v1/places", "").Body; strings.Contains(places, `"state":"down"`) {
+			t.Errorf("a place is down: %s", places)
+		}
+		c.expectBooks("green-1 995.00")
+	})
+}

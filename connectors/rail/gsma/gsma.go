@@ -55,12 +55,15 @@ type Rail struct {
 	issuer    string
 }
 
+// maxCall bounds a call whose context has no earlier deadline. That of a payment has its tenant's answerTime.
+const maxCall = 2 * time.Minute
+
 // New validates the settings. It sends no request.
 func New(s Settings, client *http.Client) (*Rail, error) {
 	if s.URL == "" || s.Account == "" {
 		return nil, errors.New("url and account are required")
 	}
-	config := api.Config{BaseURL: s.URL, APIKey: s.APIKey, ClientID: s.ClientID, HTTP: client}
+	config := api.Config{BaseURL: s.URL, APIKey: s.APIKey, ClientID: s.ClientID, HTTP: client, Timeout: maxCall}
 	if o := s.OAuth; o.TokenURL != "" {
 		grant := &clientcredentials.Config{TokenURL: o.TokenURL, ClientID: o.ClientID, ClientSecret: o.ClientSecret}
 		tokens := oauth.NewSource(oauth.ClientCredentials(grant, client), time.Now)

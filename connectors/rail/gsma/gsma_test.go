@@ -6,9 +6,12 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/connectors/rail/gsma"
+	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 )
 
@@ -32,4 +35,29 @@ func TestAReversedTransactionIsAReturnOfAnUnknownAmount(t *testing.T) {
 	if got := r.Query(t.Context(), op); got.State != rail.Returned || got.Return.Amount.Minor != 0 || got.ProviderReference != "T1" {
 		t.Errorf("the query gives %+v", got)
 	}
+}
+
+// slowWallets is a transport to a provider whose lookups take 12 seconds.
+type slowWallets struct{}
+
+func (slowWallets) RoundTrip(r *http.Request) (*http.Response, error) {
+	time.Sleep(12 * time.Second)
+	if err := r.Context().Err(); err != nil {
+		return nil, err
+	}
+	response := httptest.NewRecorder()
+	fmt.Fprint(response, `{"accountStatus":"available"}`)
+	return response.Result(), nil
+}
+
+func TestASlowLookupSucceeds(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r, err := gsma.New(gsma.Settings{URL: "http://provider.test", Account: "float"}, &http.Client{Transport: slowWallets{}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, got := r.FindParty(t.Context(), contract.Party{Type: "MSISDN", ID: "254700000000"}); got.State != rail.Done {
+			t.Errorf("the lookup gives %+v", got)
+		}
+	})
 }
