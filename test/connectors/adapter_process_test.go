@@ -130,6 +130,9 @@ func (a adapters) start(folder, command string, environment ...string) adapterPr
 		a.Fatalf("%s has ended", command)
 	}
 	p.url = "https://" + p.address
+	if a.isPlain {
+		p.url = "http://" + p.address
+	}
 	return p
 }
 

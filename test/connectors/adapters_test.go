@@ -2,17 +2,14 @@ package connectors
 
 import (
 	"encoding/json"
-	"fmt"
-	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
 	"github.com/payhub/payhub/internal/platform/freeport"
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/test/executable"
 )
 
@@ -22,6 +19,8 @@ type adapters struct {
 	*identity
 	// The shell commands that the scaffolds print.
 	buildRail, startRail, startSystem string
+	// isPlain is true for Go's scaffolds, which have no library, and so neither TLS nor OAuth.
+	isPlain bool
 }
 
 // In each language, the rail is built as its README says, and the account system against the package of make sdks.
@@ -32,6 +31,7 @@ func TestAdapterLibraries(t *testing.T) {
 	}
 	var languages sync.WaitGroup // The kit mostly waits.
 	defer languages.Wait()
+	languages.Go(func() { t.Run("go", testGoAdapters) })
 	for language, build := range map[string]func(adapters) (startProbe string){
 		"java": buildJavaAdapters, "python": buildPythonAdapters, "typescript": buildTypeScriptAdapters,
 	} {
@@ -50,6 +50,17 @@ func TestAdapterLibraries(t *testing.T) {
 		}
 		languages.Go(func() { t.Run(language, test) })
 	}
+}
+
+func testGoAdapters(t *testing.T) {
+	a := adapters{project: project{T: t, dir: t.TempDir()}, identity: newIdentity(t), isPlain: true}
+	a.buildRail, a.startRail = a.scaffold("rail", "go")
+	buildSystem, startSystem := a.scaffold("ams", "go")
+	a.startSystem = startSystem
+	a.shell("(cd rail && go test ./... && " + a.buildRail + ") && cd ams && go test ./... && " + buildSystem)
+	a.testRail()
+	a.testAccountSystem()
+	a.payThroughAHub()
 }
 
 func (a adapters) scaffold(kind, language string) (build, start string) {
@@ -108,21 +119,24 @@ func testPythonExamples(a adapters) {
 	const python = "../rail/.venv/bin/python "
 	proxy := a.freeAddress()
 	bank := a.start("bulk-rail", python+"-m uvicorn mock_bank:app --port 0")
-	a.passesRailKit(a.start("bulk-rail", python+"adapter.py", "BANK_URL=http://"+proxy, "BANK_KEY=k").url, "24 passed, 0 failed",
+	a.passesRailKit(a.start("bulk-rail", python+"adapter.py", "BANK_URL=http://"+proxy, "BANK_KEY=k").url, "25 passed, 0 failed",
 		"--provider", "http://"+bank.address, "--proxy", proxy, "--provider-unit", "major")
 	airtel := a.start("airtel-money", python+"fake_airtel.py")
 	adapter := a.start("airtel-money", python+"adapter.py", "AIRTEL_URL=http://"+airtel.address,
 		"AIRTEL_COUNTRY=ZM", "AIRTEL_CURRENCY=ZMW", "AIRTEL_DIAL_CODE=999",
 		"AIRTEL_CLIENT_ID=i", "AIRTEL_CLIENT_SECRET=s", "AIRTEL_ENCRYPTED_PIN=p")
 	// It is only polled, is not idempotent and takes no incoming payments.
-	a.passesRailKit(adapter.url, "24 passed, 0 failed", "--currency", "ZMW", "--listen", "")
+	a.passesRailKit(adapter.url, "26 passed, 0 failed", "--currency", "ZMW", "--listen", "")
 }
 
 // passesKit runs a kit with the hub's certificate and token.
 func (a adapters) passesKit(summary string, arguments ...string) {
 	a.Helper()
 	token := a.token(nil)
-	arguments = append(arguments, "--cert", a.hub.Cert, "--key", a.hub.Key, "--ca", a.hub.CA, "--timeout", "2m")
+	arguments = append(arguments, "--timeout", "2m")
+	if !a.isPlain {
+		arguments = append(arguments, "--cert", a.hub.Cert, "--key", a.hub.Key, "--ca", a.hub.CA)
+	}
 	out, err := run(a.T, a.dir, []string{"RAIL_TOKEN=" + token, "AMS_TOKEN=" + token}, executable.Path(a.T), arguments...)
 	if err != nil || !strings.Contains(out, summary) {
 		a.Errorf("%v: %v, want %s\n%s", arguments, err, summary, out)
@@ -142,71 +156,35 @@ func (a adapters) freeAddress() string {
 	return address
 }
 
-// testRail runs the scaffold's own script, which puts the kit's proxy before the provider.
-func (a adapters) testRail() {
+// passesOwnTest runs a scaffold's script, which puts the kit's proxy before the provider.
+func (a adapters) passesOwnTest(folder string, want ...string) {
 	environment := []string{quickJVM, "PAYHUB=" + executable.Path(a.T)}
 	for _, name := range []string{"ADAPTER", "HUB", "WEBHOOK", "PROXY", "SAMPLE"} {
 		environment = append(environment, name+"="+a.freeAddress())
 	}
-	out, err := run(a.T, filepath.Join(a.dir, "rail"), environment, "sh", "kit.sh", "--timeout", "2m")
-	if err != nil || !strings.Contains(out, "78 passed, 0 failed") || strings.Contains(out, "--provider") {
-		a.Errorf("kit.sh: %v\n%s", err, out)
+	out, err := run(a.T, filepath.Join(a.dir, folder), environment, "sh", "kit.sh", "--timeout", "2m")
+	isMissing := func(part string) bool { return !strings.Contains(out, part) }
+	if err != nil || slices.ContainsFunc(want, isMissing) || strings.Contains(out, "--provider") {
+		a.Errorf("%s/kit.sh: %v, want %q\n%s", folder, err, want, out)
 	}
 }
 
+func (a adapters) testRail() {
+	a.passesOwnTest("rail", "81 passed, 0 failed", "SENT  37.00 USD as POST /transactions amount=37.00",
+		"UNPROVEN  payout: a return is", "with --returned-party")
+}
+
 func (a adapters) testAccountSystem() {
+	a.passesOwnTest("ams", " 0 failed", "SENT  POST /postings")
 	system := a.start("ams", a.startSystem)
 	for _, holds := range []string{"native", "debit"} {
 		a.passesKit(" 0 failed", "ams", "test", system.url, "--holds", holds, "--send-instruction")
+	}
+	if a.isPlain { // The rest is the libraries' validation.
+		return
 	}
 	const posting = `{"reference":"r","operation":"credit","account":"1","currency":"USD",`
 	a.expect("POST "+system.url+"/postings", posting+`"amount":"-1","direction":"CREDIT"}`, 400, "positive")
 	a.expect("POST "+system.url+"/postings", posting+`"amount":"1"}`, 400, "direction")
 	a.expect("GET "+system.url+"/accounts/12%2F34", "", 404, "ACCOUNT_NOT_FOUND")
-}
-
-// payThroughAHub pays from the account system to the rail, whose provider loses its response. A batch follows, and the day must
-// reconcile with the rail's one statement.
-func (a adapters) payThroughAHub() {
-	system := a.start("ams", a.startSystem) // The kit has left holds in the other one.
-	provider := a.freeAddress()
-	a.launch(".", executable.Path(a.T)+" sim rail sample --currency USD --listen "+provider)
-	rail := a.start("rail", a.startRail, "PROVIDER_URL=http://"+provider)
-	access := fmt.Sprintf("kind: http, tls: {cert: %q, key: %q, ca: %q}, oauth: {tokenUrl: %q, clientId: hub, clientSecret: s}",
-		a.hub.Cert, a.hub.Key, a.hub.CA, a.issuer+"/token")
-	tenants := fmt.Sprintf("[{id: acme, accountSystem: {url: %q, %s}, rails: [{id: wallets, url: %q, %[2]s}]}]", system.url, access, rail.url)
-	hub := executable.Start(a.T, executable.Command(executable.Path(a.T), executable.Dev("--data", a.TempDir(), "--hub.tenants", tenants)...))
-	a.expect("PUT "+system.url+"/sandbox/accounts/1001", `{"name":"Test","msisdn":"99910000001","currency":"USD","balance":"50"}`, 200)
-
-	payments := "http://" + hub.Addresses.HTTP + "/v1/payments"
-	header := http.Header{"Platform-TenantId": {"acme"}, "Idempotency-Key": {"1"}, "Prefer": {"wait=5"}}
-	_, body := send(a.client, header, "POST "+payments, `{"from":{"type":"MSISDN","id":"99910000001"},
-		"to":{"type":"MSISDN","id":"99900000004","institution":"wallets"},"amount":"10.25","currency":"USD"}`)
-	var created struct{ ID string }
-	if err := json.Unmarshal([]byte(body), &created); err != nil || created.ID == "" {
-		a.Fatalf("the payment was not created: %s", body)
-	}
-	testkit.Eventually(a.T, "the payment is committed and debited", func() bool {
-		_, payment := send(a.client, header, "GET "+payments+"/"+created.ID, "")
-		account := a.expect("GET "+system.url+"/accounts/1001", "", 200)
-		return strings.Contains(payment, `"COMMITTED"`) && strings.Contains(account, `"balance":"39.75"`)
-	})
-
-	const row = `{"from":{"type":"MSISDN","id":"99910000001"},"to":{"type":"MSISDN","id":"99900000000","institution":"wallets"},
-		"amount":"1.25","currency":"USD"}`
-	header.Set("Idempotency-Key", "2")
-	send(a.client, header, "POST http://"+hub.Addresses.HTTP+"/v1/batches", `{"payments":[`+row+`,`+row+`]}`)
-	testkit.Eventually(a.T, "the batch is paid in one submission", func() bool {
-		_, submissions := send(a.client, header, "GET http://"+hub.Addresses.HTTP+"/api/v1/submissions", "")
-		account := a.expect("GET "+system.url+"/accounts/1001", "", 200)
-		return strings.Count(submissions, `"COMPLETED"`) == 1 && strings.Contains(account, `"balance":"37.25"`)
-	})
-	testkit.Succeeds(a.T, "the day is CLEAN", func() error {
-		out, err := run(a.T, a.dir, []string{"PAYHUB_HTTP_ADDRESS=" + hub.Addresses.HTTP}, executable.Path(a.T),
-			"reconcile", "--tenant", "acme", "--rail", "wallets", "--date", time.Now().UTC().Format(time.DateOnly))
-		if err != nil || !strings.Contains(out, "CLEAN") {
-			return fmt.Errorf("%v: %s", err, out)
-		}
-		return nil
-	})
 }

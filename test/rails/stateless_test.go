@@ -76,26 +76,42 @@ func (f *forgetful) expectAccount(t *testing.T, account, want string) {
 	}
 }
 
-// startStateless returns a function that pays 1.00 from the account 1 to another one.
-func startStateless(t *testing.T, fate func(int, samplebank.Operation) string) (*hub, *forgetful, func(payee string)) {
+func (f *forgetful) expectEachPostedOnce(t *testing.T) {
+	t.Helper()
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	for reference, times := range f.posted {
+		if times != 1 {
+			t.Errorf("the core got %s %d times", reference, times)
+		}
+	}
+}
+
+func newForgetful(fate func(int, samplebank.Operation) string) *forgetful {
 	f := &forgetful{core: samplebank.NewCore(), fate: fate, writes: map[string]int{}, posted: map[string]int{}}
 	for _, id := range []string{"1", "2", "3"} {
 		f.core.Open(id, samplebank.Account{MSISDN: "9990000000" + id, Currency: "USD", Balance: "100.0000"})
 	}
-	tenants := fmt.Sprintf("[{id: greenbank, accountSystem: {kind: http, url: %q, stateless: true}}]", hubtest.NewServer(t, f).URL)
-	h := startDev(t, "--hub.tenants", tenants)
+	return f
+}
+
+// startStateless returns a function that pays 1.00 from the account 1 to another one.
+func startStateless(t *testing.T, adapter http.Handler) (h *hub, pay func(payee string) (id string)) {
+	tenants := fmt.Sprintf("[{id: greenbank, accountSystem: {kind: http, url: %q, stateless: true}}]", hubtest.NewServer(t, adapter).URL)
+	h = startDev(t, "--hub.tenants", tenants)
 	green, _ := v1Clients(h)
 	party := func(id string) string {
 		return `{"type":"MSISDN","id":"9990000000` + id + `","institution":"greenbank"}`
 	}
-	return h, f, func(payee string) {
-		green.payment(createPayment, v1Order(`{"type":"MSISDN","id":"99900000001"}`, party(payee), "1", ""))
+	return h, func(payee string) string {
+		return green.payment(createPayment, v1Order(`{"type":"MSISDN","id":"99900000001"}`, party(payee), "1", "")).ID
 	}
 }
 
 func TestAStatelessAdapterGetsEachOperationOnce(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		h, f, pay := startStateless(t, func(n int, _ samplebank.Operation) string { return map[int]string{2: diesAfter, 0: diesBefore}[n%5] })
+		f := newForgetful(func(n int, _ samplebank.Operation) string { return map[int]string{2: diesAfter, 0: diesBefore}[n%5] })
+		h, pay := startStateless(t, f)
 		for range 15 {
 			pay("2")
 			time.Sleep(time.Second)
@@ -115,11 +131,7 @@ func TestAStatelessAdapterGetsEachOperationOnce(t *testing.T) {
 		}
 		f.expectAccount(t, "1", "85.0000")
 		f.expectAccount(t, "2", "115.0000")
-		for reference, times := range f.posted {
-			if times != 1 {
-				t.Errorf("the core got %s %d times", reference, times)
-			}
-		}
+		f.expectEachPostedOnce(t)
 		if len(resent) < 3 {
 			t.Errorf("the lost requests were %v, want a hold, a credit and a booking", resent)
 		}
@@ -128,7 +140,8 @@ func TestAStatelessAdapterGetsEachOperationOnce(t *testing.T) {
 
 func TestALockedAccountStopsNoOtherPayment(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		h, f, pay := startStateless(t, func(_ int, o samplebank.Operation) string { return map[string]string{"3": isLocked}[o.Account] })
+		f := newForgetful(func(_ int, o samplebank.Operation) string { return map[string]string{"3": isLocked}[o.Account] })
+		h, pay := startStateless(t, f)
 		for range 10 {
 			pay("3")
 		}

@@ -40,13 +40,19 @@ func changedResult(ctx context.Context, t trial) error {
 	var err error
 	webhooks := t.Webhooks.During(faultproxy.Plan{}, func() {
 		op, pushed, err = t.pushedResult(ctx)
-		time.Sleep(pollEvery) // The adapter responds to the provider after its push.
+		// The adapter responds to the provider after its push, and only then has the proxy recorded the webhook.
+		for t.Webhooks.InFlight() > 0 && ctx.Err() == nil {
+			time.Sleep(pollEvery)
+		}
 	})
 	if err != nil {
 		return err
 	}
 	references := []string{op.Reference, rail.ShortReference(op.Reference), op.ProviderReference, pushed.ProviderReference}
-	return t.replayChanged(ctx, webhooks, references)
+	return t.replayChanged(ctx, webhooks, references, func() error {
+		_, _, err := t.pushedResult(ctx)
+		return err
+	})
 }
 
 func changedNotification(ctx context.Context, t trial) error {
@@ -57,7 +63,10 @@ func changedNotification(ctx context.Context, t trial) error {
 	if err != nil {
 		return err
 	}
-	return t.replayChanged(ctx, seen, []string{reported[0].ProviderReference})
+	return t.replayChanged(ctx, seen, []string{reported[0].ProviderReference}, func() error {
+		_, err := t.Notify(ctx) // The adapter reports a payment before it responds.
+		return err
+	})
 }
 
 // altered changes the last character, and keeps a digit a digit.
@@ -75,8 +84,9 @@ func alteredReference(reference string) string {
 	return altered(head) + reference[len(head):]
 }
 
-// replayChanged sends each webhook again with other references, and without the secret, as a stranger could.
-func (t trial) replayChanged(ctx context.Context, webhooks []faultproxy.Exchange, references []string) error {
+// replayChanged sends each webhook again with other references, and without the secret, as a stranger could. An adapter may
+// acknowledge a webhook before it processes it, so the copies are judged only after passGenuine has brought a later one to the hub.
+func (t trial) replayChanged(ctx context.Context, webhooks []faultproxy.Exchange, references []string, passGenuine func() error) error {
 	var pairs, changed []string
 	for _, reference := range references {
 		if reference != "" {
@@ -100,7 +110,9 @@ func (t trial) replayChanged(ctx context.Context, webhooks []faultproxy.Exchange
 	if sent == 0 {
 		return errNoWebhook
 	}
-	time.Sleep(pollEvery) // An adapter may acknowledge first.
+	if err := passGenuine(); err != nil {
+		return err
+	}
 	if reference := t.Hub.believed(changed); reference != "" {
 		return fmt.Errorf("the hub got an outcome for %s, which the provider has never sent", reference)
 	}

@@ -61,13 +61,24 @@ func (f *fake) unless(bug string, correct rail.Result, wrong rail.State) rail.Re
 	return correct
 }
 
+// key is the provider's name for an operation.
+func (f *fake) key(op rail.Operation) string {
+	switch f.bug {
+	case "keeps the start of a reference":
+		return rail.ShortReference(op.Reference)[:32]
+	case "keeps the end of a reference":
+		return op.Reference[len(op.Reference)-30:]
+	}
+	return op.Reference
+}
+
 func (f *fake) Send(ctx context.Context, op rail.Operation) rail.Result {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if ctx.Err() != nil {
 		return f.unless("ignores the deadline", rail.Result{State: rail.NotSent}, rail.Done)
 	}
-	if first, seen := f.results[op.Reference]; seen && f.idempotent && f.bug != "pays twice" {
+	if first, seen := f.results[f.key(op)]; seen && f.idempotent && f.bug != "pays twice" {
 		return f.unless("rejects a duplicate", first, rail.Rejected)
 	}
 	f.sends++
@@ -90,7 +101,7 @@ func (f *fake) Send(ctx context.Context, op rail.Operation) rail.Result {
 	case "unlisted":
 		stored, response.State = f.unless("rejects by default", rail.Result{}, rail.Rejected), rail.Pending
 	}
-	f.results[op.Reference] = stored
+	f.results[f.key(op)] = stored
 	return response
 }
 
@@ -98,15 +109,15 @@ func (f *fake) Send(ctx context.Context, op rail.Operation) rail.Result {
 func (f *fake) Cancel(_ context.Context, op rail.Operation) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	result := f.unless("calls a late cancellation rejected", f.results[op.Reference], rail.Rejected)
-	f.results[op.Reference] = f.unless("forgets what it cancels", result, rail.None)
+	result := f.unless("calls a late cancellation rejected", f.results[f.key(op)], rail.Rejected)
+	f.results[f.key(op)] = f.unless("forgets what it cancels", result, rail.None)
 	return nil
 }
 
 func (f *fake) Query(_ context.Context, op rail.Operation) rail.Result {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	result, seen := f.results[op.Reference]
+	result, seen := f.results[f.key(op)]
 	switch {
 	case !seen:
 		return f.unless("rejects what it does not know", rail.Result{State: rail.None}, rail.Rejected)
@@ -157,6 +168,8 @@ func TestEachCheckFindsItsBug(t *testing.T) {
 		{"lists no signs", true, statement},
 		{"lists no movement", true, statement},
 		{"ignores the period", true, statement},
+		{"keeps the start of a reference", true, []string{"payout: similar references are different operations"}},
+		{"keeps the end of a reference", false, []string{"payout: similar references are different operations"}},
 		{"rejects by default", true, []string{"payout: an unlisted code is unknown"}},
 	} {
 		synctest.Test(t, func(t *testing.T) {

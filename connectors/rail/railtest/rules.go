@@ -37,6 +37,7 @@ var operationRules = []rule{
 	{"a pending operation ends", "return pending until the provider has finished, and never none", pendingEnds},
 	{"a lost response of the provider is not a rejection", "report an error after a timeout or a broken connection", lostResponse},
 	{"an unlisted code is unknown", "report an error for every code that is not in your table, or list that member as pending", unlistedCode},
+	referenceRule,
 }
 
 func listsAnOperation(_ context.Context, t trial) error {

@@ -27,9 +27,9 @@ type Proxy struct {
 }
 
 type run struct {
-	plan      Plan
-	begun     int
-	exchanges []Exchange
+	plan         Plan
+	begun, ended int
+	exchanges    []Exchange
 }
 
 // Plan says which responses are replaced. The zero value replaces none.
@@ -72,6 +72,22 @@ func (p *Proxy) begin() (current *run, isFaulted bool) {
 	return p.run, p.run.plan.hits(p.run.begun - 1)
 }
 
+func (p *Proxy) end(current *run) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	current.ended++
+}
+
+// InFlight returns how many requests of the current call of During still wait for their response.
+func (p *Proxy) InFlight() int {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.run == nil {
+		return 0
+	}
+	return p.run.begun - p.run.ended
+}
+
 var errDropped = errors.New("the kit's proxy has dropped the response")
 
 // RoundTrip implements http.RoundTripper.
@@ -81,6 +97,7 @@ func (p *Proxy) RoundTrip(r *http.Request) (*http.Response, error) {
 	if current == nil {
 		return transport.RoundTrip(r)
 	}
+	defer p.end(current)
 	exchange := Exchange{Method: r.Method, URL: r.URL.String(), Header: r.Header.Clone(), Faulted: isFaulted}
 	if r.Body != nil {
 		var err error

@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/payhub/payhub/adapters/ams"
@@ -156,6 +157,7 @@ var wireChecks = []wireCheck{
 	}},
 	{"a repeat may have another instruction or receipt", "ignore both when you compare a repeat", repeatWithInstruction},
 	{"an amount keeps its minor units", "convert amounts with a decimal type, and never with floating point", exactAmounts},
+	{"similar references are different operations", "keep all 128 bytes of a reference, or a hash of them", similarReferences},
 	{"a rejection is stored", "store rejections too; otherwise a delayed copy takes money for a payment that has already failed", func(s *subject) error {
 		return cmp.Or(
 			s.hold("h", "6.00").rejected(422, "INSUFFICIENT_FUNDS"), s.credit("c", "5.00").succeeded(),
@@ -177,6 +179,14 @@ var wireChecks = []wireCheck{
 			s.find("unknown").rejected(404, "OPERATION_NOT_FOUND"), s.find("rejected").rejected(404, "OPERATION_NOT_FOUND"),
 			s.find("c").succeeded(), s.find("h1").succeeded(), s.find("h2").succeeded(), s.find("r").succeeded())
 	}},
+}
+
+// similarReferences finds an adapter that cuts a reference. The operations of one payment differ only at the end of theirs.
+func similarReferences(s *subject) error {
+	start := strings.Repeat("x", ams.MaxReference-len(s.Prefix)-1)
+	return cmp.Or(
+		s.credit(start+"1", "1.00").succeeded(), s.find(start+"2").rejected(404, "OPERATION_NOT_FOUND"),
+		s.credit(start+"2", "1.00").succeeded(), s.available(700))
 }
 
 // exactAmounts uses amounts whose cents are just below a whole number in binary floating point.

@@ -97,6 +97,9 @@ func TestWireChecksFindFaultyAdapters(t *testing.T) {
 				o["amount"] = "2.00"
 			}
 		},
+		"similar references are different operations": func(_ *http.Request, o object) {
+			o["reference"] = fmt.Sprintf("%.64s", o["reference"])
+		},
 		"an amount keeps its minor units":     func(_ *http.Request, o object) { o["amount"] = "1.12" },
 		"a rejection is stored":               func(_ *http.Request, o object) { o["retryable"] = true },
 		"a retryable rejection is not stored": func(_ *http.Request, o object) { delete(o, "retryable") },

@@ -84,6 +84,8 @@ func relayTarget(t *testing.T, mistake string) Target {
 
 func TestAStatelessAdapterPassesTheKit(t *testing.T) {
 	target := relayTarget(t, "")
+	scaffold := bank.Remote{URL: "http://core.test", Client: &http.Client{Transport: target.Provider}}
+	target.URL = serve(t, bank.Stateless(bank.Handler(scaffold, true))).URL
 	for _, target.DebitHolds = range []bool{false, true} {
 		for _, check := range Checks() {
 			if r := check.Run(target); r.State == Failed || r.Hint != "" {
@@ -103,6 +105,9 @@ func TestTheProxyFailsEachBrokenAdapterByName(t *testing.T) {
 		"reads one page":               providerChecks[3],
 		"takes writes from any hub":    guardCheck,
 	} {
+		if r := check.run(relayTarget(t, "")); r.State != Passed {
+			t.Errorf("the correct adapter: %+v", r)
+		}
 		if r := check.run(relayTarget(t, mistake)); r.State != Failed {
 			t.Errorf("an adapter that %s: %+v", mistake, r)
 		}

@@ -216,11 +216,11 @@ func (c *Core) Statement(id string, after, limit int) (s Statement, err error) {
 }
 
 // Holds lists the open holds that were placed before a time.
-func (c *Core) Holds(before time.Time, limit int) []Receipt {
+func (c *Core) Holds(before time.Time, limit int) ([]Receipt, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	old := slices.DeleteFunc(append([]Receipt{}, c.holds...), func(h Receipt) bool { return !h.At.Before(before) })
-	return old[:min(limit, len(old))]
+	return old[:min(limit, len(old))], nil
 }
 
 // Open opens a test account.

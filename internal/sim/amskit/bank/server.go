@@ -1,6 +1,6 @@
 // Package bank is a sample adapter for payhub's account system contract (openapi.yaml).
 //
-// server.go serves the contract. core.go is a bank in memory: replace it with calls to your core banking system.
+// server.go serves the contract. core.go is a bank in memory, which stores each reference. remote.go stores nothing, and calls a core.
 package bank
 
 import (
@@ -22,8 +22,25 @@ type Rejection struct {
 // Error returns the code and the message.
 func (r *Rejection) Error() string { return r.Code + ": " + r.Message }
 
+// ErrBusy reports that the core limits the rate of requests. The outcome of a write stays unknown.
+var ErrBusy = errors.New("the core limits the rate of requests")
+
+// System is what the contract needs from a core. [Core] documents each method.
+type System interface {
+	Hold(Operation) (Receipt, error)
+	Release(Operation) (Receipt, error)
+	Post(Operation) (Receipt, error)
+	Find(reference string) (Receipt, error)
+	Party(kind, id string) (Account, error)
+	Account(id string) (Account, error)
+	Statement(id string, after, limit int) (Statement, error)
+	Holds(before time.Time, limit int) ([]Receipt, error)
+	Open(id string, a Account) (Account, error)
+	SetStatus(id, status string) (Account, error)
+}
+
 // Handler serves the contract. With sandbox it also serves the routes that open test accounts.
-func Handler(core *Core, sandbox bool) http.Handler {
+func Handler(core System, sandbox bool) http.Handler {
 	mux := http.NewServeMux()
 	handle := func(pattern string, serve func(*http.Request) (any, error)) {
 		mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
@@ -40,7 +57,11 @@ func Handler(core *Core, sandbox bool) http.Handler {
 	handle("GET /operations", func(r *http.Request) (any, error) { return core.Find(r.FormValue("reference")) })
 	handle("GET /holds", func(r *http.Request) (any, error) {
 		before, err := time.Parse(time.RFC3339, r.FormValue("before"))
-		return map[string]any{"holds": core.Holds(before, number(r, "limit"))}, err
+		if err != nil {
+			return nil, err
+		}
+		holds, err := core.Holds(before, number(r, "limit"))
+		return map[string]any{"holds": holds}, err
 	})
 	handle("POST /validations", withBody(func(_ string, o Operation) (Account, error) { return core.Account(o.Account) }))
 	handle("POST /holds", withBody(func(_ string, o Operation) (Receipt, error) { return core.Hold(o) }))
@@ -54,7 +75,7 @@ func Handler(core *Core, sandbox bool) http.Handler {
 }
 
 // health reads from the core, because after an outage payhub may risk a credit once it passes. A rejection proves that the core works too.
-func health(core *Core) error {
+func health(core System) error {
 	_, err := core.Account("health")
 	var rejection *Rejection
 	if errors.As(err, &rejection) {
@@ -88,6 +109,8 @@ func respond(w http.ResponseWriter, r *http.Request, body any, err error) {
 		status, body = http.StatusUnprocessableEntity, rejection
 	case rejection != nil:
 		status, body = http.StatusNotFound, rejection
+	case errors.Is(err, ErrBusy) && r.Method == http.MethodGet: // After a 429 to a write, payhub would send it again.
+		status, body = http.StatusTooManyRequests, Rejection{Code: "BUSY"}
 	case err != nil:
 		slog.Error("request failed", "route", r.Pattern, "error", err)
 		status, body = http.StatusInternalServerError, Rejection{Code: "INTERNAL"}
