@@ -15,6 +15,7 @@ type BookingKind string
 const (
 	BookMatch    BookingKind = "match"     // the row is that of an existing payment
 	BookCredit   BookingKind = "credit"    // it is an incoming payment whose notification was lost
+	BookDebit    BookingKind = "debit"     // it is a customer's payout that was made outside the hub
 	BookReturn   BookingKind = "return"    // it undoes a payment
 	BookCharge   BookingKind = "charge"    // it is the provider's charge, or a tax
 	BookTransfer BookingKind = "transfer"  // it is a top-up, a sweep, interest or a payment made outside the hub
@@ -24,7 +25,9 @@ const (
 )
 
 // NamesPayment reports whether the row becomes that of a payment. The other kinds are entries of the day's journal.
-func (k BookingKind) NamesPayment() bool { return k == BookMatch || k == BookCredit || k == BookReturn }
+func (k BookingKind) NamesPayment() bool {
+	return k == BookMatch || k == BookCredit || k == BookDebit || k == BookReturn
+}
 
 // Booking is what an operator has decided about one difference to a statement.
 type Booking struct {
@@ -38,13 +41,40 @@ type Booking struct {
 	Amount Amount `json:"amount,omitzero"`
 	// Text is the row's description.
 	Text string `json:"descriptionText,omitempty"`
-	// Reference finds the payment: its id for a match, its receipt for a credit, and the provider's id for a return.
+	// Reference finds the payment: its id for a match or a debit, its receipt for a credit, and the provider's id for a return.
 	Reference string       `json:"reference,omitempty"`
 	Rule      *BookingRule `json:"rule,omitempty"`
 	// Reverses is the kind of the booking that a reversal undoes. The other fields are then that booking's.
 	Reverses BookingKind `json:"reverses,omitempty"`
 	// Reversals counts the bookings of the difference that were reversed before its break opened.
 	Reversals int `json:"reversals,omitempty"`
+	// Set is the break's part in a match of several rows and payments. Such a booking has no Reference.
+	Set *MatchSet `json:"set,omitempty"`
+}
+
+// MatchSet is one break's part in a match. The rows of all parts add up to their payments, less the charge.
+type MatchSet struct {
+	// ID is the same in all parts, and Breaks is their number. The match counts only while each part is booked.
+	ID     string       `json:"id"`
+	Breaks int          `json:"breaks"`
+	Rows   []MatchedRow `json:"rows"`
+	// Payments and Charge are in the first part. Charge is what the provider has kept, as a positive decimal.
+	Payments []MatchedPayment `json:"payments,omitempty"`
+	Charge   string           `json:"charge,omitempty"`
+}
+
+// MatchedRow is a row in a [MatchSet]. Its fields are those of a [Booking].
+type MatchedRow struct {
+	ID     string `json:"id"`
+	Key    string `json:"key"`
+	Day    string `json:"day"`
+	Amount string `json:"amount"`
+}
+
+// MatchedPayment is a payment in a [MatchSet]. Amount is negative for money that has left the position.
+type MatchedPayment struct {
+	TransactionID string `json:"transactionId"`
+	Amount        string `json:"amount"`
 }
 
 // BookingRule books later rows in the same way, if they have the same place, currency and direction.

@@ -229,6 +229,9 @@ type BreakItem struct {
 	Receipt string `json:"reference,omitempty"`
 	// Bookings are those that fit, the likeliest first.
 	Bookings []contract.BookingKind `json:"bookings"`
+	// OpenRows are those of the break's payment that it does not explain. LacksRow reports that none of its rows is its movement.
+	OpenRows []contract.MatchedRow `json:"openRows,omitempty"`
+	LacksRow bool                  `json:"lacksRow,omitempty"`
 	// StaleBooking is the break whose booking has become wrong, and must be reversed.
 	StaleBooking string `json:"staleBooking,omitempty"`
 	// NamedOriginal is the payment that the row of a return names, although the return is booked on another one.

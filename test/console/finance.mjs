@@ -107,16 +107,26 @@ export function finance() {
     await grace.done();
   });
 
-  test('the columns of an unknown statement are chosen from its rows', async () => {
-    const s = await open('/reconciliations?tenant=goldbank', { name: 'amina' });
-    await s.page.locator('input[type=file]').setInputFiles({ name: 'auszug.csv', mimeType: 'text/csv', buffer: Buffer.from('Beleg;Soll;Haben\nB-17;1,50;\n') });
-    await s.page.getByRole('cell', { name: 'B-17' }).waitFor();
-    for (const [heading, label] of [['Beleg', 'Reference'], ['Soll', 'Money out'], ['Haben', 'Money in']]) await s.page.getByLabel(heading).selectOption({ label });
-    await s.page.getByLabel('Currency of all rows').fill('EUR');
+  test('the layout of an unknown statement is declared, with a preview', async () => {
+    const { date, receipt } = await payOut('1.50');
+    const content = `Beleg;Betrag;Betrag;Saldo\nIMPS-${receipt}/HQ;1,50;;98,50\nSeite 1;;;\nAnzahl;1;0;\n`;
+    const s = await open('/reconciliations?tenant=greenbank', { name: 'amina' });
+    await s.page.getByLabel('Day', { exact: true }).fill(date);
+    await s.page.locator('input[type=file]').setInputFiles({ name: 'auszug.csv', mimeType: 'text/csv', buffer: Buffer.from(content) });
+    const columns = s.page.getByRole('table', { name: 'File layout' }).locator('thead select');
+    for (const [i, label] of ['Reference', 'Money out', 'Money in', 'Balance'].entries()) await columns.nth(i).selectOption({ label });
+    await s.page.getByLabel('Role of line 3').selectOption('ignore');
+    await s.page.getByLabel('Role of line 4').selectOption('end');
+    await s.page.getByLabel('Pattern of the reference').fill('IMPS-{ref}/*');
+    await s.page.getByLabel('Currency of all rows').fill('USD');
+    await s.page.getByRole('button', { name: 'Preview' }).click();
+    await s.page.getByText('1 of 1 rows match. The balances agree.').waitFor();
+    await s.page.getByText('3: Seite 1').waitFor();
     await fits(s.page, 'columns');
     await s.page.getByLabel('Dry run').check();
     await s.page.getByRole('button', { name: 'Reconcile' }).click();
-    await s.page.getByText('1.50 EUR').first().waitFor();
+    await s.page.getByRole('table', { name: 'Totals' }).waitFor();
+    await s.page.getByText('100.00 → 98.50 USD').waitFor();
     await s.done();
   });
 

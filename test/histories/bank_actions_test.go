@@ -83,16 +83,6 @@ func (w *world) isAboutCopy(it *workItem) bool {
 	return w.copyAt(it) != nil && w.twinAt(it) == nil
 }
 
-// isStaleWriteOffOfCopy reports whether an item is about the write-off of a second sum that the hub now compares with its members.
-// That row has got a new break, so its first write-off is one too many.
-func (w *world) isStaleWriteOffOfCopy(it *workItem) bool {
-	if it.Cause != "balance-gap" || it.difference == nil {
-		return false
-	}
-	row := it.difference.Break.Item
-	return row.Key != "" && row.Reference == "" && len(w.rail.copiesOf(row.Key)) > 0
-}
-
 func (w *world) copyAt(it *workItem) *bankRow {
 	return first(w.rail.bank.rows, func(r *bankRow) bool {
 		return r.isCopy && it.difference != nil && r.reference == it.difference.Break.Item.Reference

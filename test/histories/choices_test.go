@@ -137,8 +137,8 @@ func (w *world) isCreditedByAnother(p *payment) bool {
 func (w *world) breakChoices(it *workItem, m *money) (all []choice) {
 	p, row := w.paymentNamed(it.About.TransactionID), w.rowAt(it)
 	all = append(all, choice{offer: "reverse-booking"})
-	// It is the bank's fault, and no customer's money. A recall, or the booking of a stale write-off, is a gain that offsets the loss.
-	if w.isAboutCopy(it) || w.isStaleWriteOffOfCopy(it) {
+	// It is the bank's fault, and no customer's money. A recall is a gain that offsets the loss.
+	if w.isAboutCopy(it) {
 		return append(all, choice{offer: "book:write-off"})
 	}
 	all = append(all, w.creditChoices(it)...)

@@ -125,10 +125,11 @@ func (w *world) takeAnyOffer(it *item, s step) {
 }
 
 // isRepairable is false for a decision about a credit-only system or a loan. No query or statement ever shows that it was wrong.
+// The same holds for the debit of a row, which leaves the day CLEAN.
 func (w *world) isRepairable(open *workItem, o *workOffer) bool {
 	p := w.paymentNamed(open.About.TransactionID)
 	isAtLoan := p != nil && slices.ContainsFunc(p.Legs, func(l leg) bool { return l.Account == eve || isLoan(l.Account) })
-	return !isAtLoan || !strings.HasPrefix(o.ID, "decide:")
+	return o.ID != "book:debit" && (!isAtLoan || !strings.HasPrefix(o.ID, "decide:"))
 }
 
 // takeBlindly fills an offer's inputs with Bob's account and an item's payment. Its approver authorises what the preview shows.

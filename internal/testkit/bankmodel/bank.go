@@ -1,9 +1,8 @@
-// Package bankmodel generates the account of a bank that executes one payroll, and prints its statements. It knows nothing of how
-// payhub matches them.
+// Package bankmodel generates the account of a bank that executes one payroll or some single payments, and prints its statements.
+// It knows nothing of how payhub matches them.
 package bankmodel
 
 import (
-	"fmt"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -65,7 +64,7 @@ type Entry struct {
 	IsCharge                   bool
 }
 
-// Book returns the entries of all days, oldest first. Each day has a charge, so that no day can be missing unnoticed.
+// Book returns the entries of all days, oldest first.
 func (p Payroll) Book(h Habits, random *rand.Rand) (entries []Entry) {
 	debited := slices.DeleteFunc(slices.Clone(p.Wages), func(w Wage) bool { return w.IsRejected && h.CreditBack == "none" })
 	rejected := slices.DeleteFunc(slices.Clone(debited), func(w Wage) bool { return !w.IsRejected })
@@ -96,14 +95,7 @@ func (p Payroll) Book(h Habits, random *rand.Rand) (entries []Entry) {
 			entries[i].Day = random.IntN(h.LateDays + 1)
 		}
 	}
-	for day := range Days {
-		entries = append(entries, Entry{Day: day, Cents: -7, IsCharge: true})
-	}
-	slices.SortStableFunc(entries, func(a, b Entry) int { return a.Day - b.Day })
-	for i := range entries {
-		entries[i].ID = fmt.Sprintf("BK%06d", i)
-	}
-	return entries
+	return withCharges(entries)
 }
 
 func entryOf(reference string, cents int64, spelling string) Entry {

@@ -37,6 +37,8 @@ type payday struct {
 	habits Habits
 	// mailbox has the files that the rail reads, and warnings are those of all runs.
 	mailbox, warnings []string
+	// template is that of the references in its tables, and tariff is the charge that its accountant expects of a settlement.
+	template, tariff string
 }
 
 // Days of January 2000.
@@ -47,6 +49,14 @@ const (
 
 // withPayday sends a payroll at ten o'clock of a day, and runs a test a week later. Negative cents stand for a rejected wage.
 func withPayday(t *testing.T, name string, day int, cents []int64, test func(*testing.T, *payday)) {
+	withRail(t, name, day, func(p *payday) {
+		for _, wage := range cents {
+			p.submit(max(wage, -wage), wage < 0)
+		}
+	}, test)
+}
+
+func withRail(t *testing.T, name string, day int, pay func(*payday), test func(*testing.T, *payday)) {
 	t.Run(name, func(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			time.Sleep(time.Duration(24*(day-1)+10) * time.Hour)
@@ -58,9 +68,7 @@ func withPayday(t *testing.T, name string, day int, cents []int64, test func(*te
 			tenant.Habits = func(context.Context) map[string]Habits { return map[string]Habits{"rail:bank": p.habits} }
 			tenant.Statements = map[string]StatementRail{"bank": p}
 			p.service.Tenants["green"] = tenant
-			for _, wage := range cents {
-				p.submit(max(wage, -wage), wage < 0)
-			}
+			pay(p)
 			time.Sleep(7 * 24 * time.Hour)
 			test(t, p)
 		})
@@ -105,7 +113,7 @@ func (p *payday) Statement(ctx context.Context, from, to time.Time) (rail.Statem
 
 // give reconciles a day of January with a file, or without one with the rail's statement.
 func (p *payday) give(day int, file string) ops.Reconciliation {
-	return p.runDay(day, &ops.StatementOptions{Rail: "bank", Currency: "USD"}, file)
+	return p.runDay(day, &ops.StatementOptions{Rail: "bank", Currency: "USD", Reference: p.template}, file)
 }
 
 func (p *payday) runDay(day int, options *ops.StatementOptions, file string) ops.Reconciliation {
@@ -127,8 +135,15 @@ func (p *payday) runDay(day int, options *ops.StatementOptions, file string) ops
 // approveSuggestions returns how many it has booked.
 func (p *payday) approveSuggestions() (count int) {
 	for _, c := range p.openBreaks() {
-		if c.Break.Kind != ops.BreakMissingInHub {
+		if c.Break.Item == nil || c.Break.Item.Row == "" {
 			continue
+		}
+		sets, err := SuggestedSets(p.t.Context(), p.store, c, 200)
+		must(p.t, err)
+		for _, set := range sets {
+			if set.Charge = cmp.Or(set.Charge, p.tariff); p.match(set) == "" {
+				return len(set.Breaks) + p.approveSuggestions()
+			}
 		}
 		suggestions, err := Suggestions(p.t.Context(), p.store, c, 200)
 		must(p.t, err)
@@ -278,8 +293,7 @@ func paginate(entries []bankmodel.Entry, fault string, random *rand.Rand) []bank
 }
 
 // giveAll cuts pages into the files of some periods, and reconciles those in any order.
-func (p *payday) giveAll(pages []bankmodel.Page, random *rand.Rand) {
-	format := bankmodel.Pick(random, "camt", "mt940", "csv", "rail")
+func (p *payday) giveAll(pages []bankmodel.Page, format string, random *rand.Rand) {
 	periods := bankmodel.Pick(random, [][2]int{{0, 2}}, [][2]int{{0, 1}, {2, 2}}, [][2]int{{0, 1}, {1, 2}}, nil, nil)
 	if periods == nil || format == "rail" {
 		periods = [][2]int{{0, 0}, {1, 1}, {2, 2}}
@@ -314,7 +328,8 @@ func TestGeneratedBanksAreCleanOnlyIfTheyAreComplete(t *testing.T) {
 				habits := bankmodel.DrawHabits(random)
 				p.habits.WithinDays, p.habits.ReferenceLength = habits.LateDays, bankmodel.Pick(random, 0, bankmodel.CutLength)
 				t.Logf("%+v, declared %d, wages %v", habits, p.habits.ReferenceLength, wages)
-				p.giveAll(paginate(p.Book(habits, random), fault, random), random)
+				pages := paginate(p.Book(habits, random), fault, random)
+				p.giveAll(pages, bankmodel.Pick(random, "camt", "mt940", "csv", "rail"), random)
 				p.approveSuggestions()
 				if found := p.findings(); (found == "") != (fault == "") {
 					t.Fatalf("the findings are %q", found)

@@ -33,18 +33,24 @@ type bookings struct {
 	// reversals counts the reversed bookings, with the keys of amounts. formerMatches has the payments of the reversed matches, by day.
 	reversals     map[string]int
 	formerMatches map[string][]string
+	sets          matchSets
 }
 
 func indexBookings(all []ops.Booking) bookings {
 	x := bookings{links: map[string]ops.Booking{}, amounts: map[string]int64{}, ofRows: map[string]ops.Booking{}}
 	x.reversals, x.formerMatches, x.breaks = map[string]int{}, map[string][]string{}, map[string]string{}
 	x.counts = map[string]int{}
+	x.sets = matchSets{map[string]*matchSet{}, map[string]*matchSet{}, map[string][]*matchSet{}}
 	for _, b := range all {
+		x.sets.add(b)
 		if b.ReversedAt != 0 {
 			x.reversals[differenceOf(b.Booking)]++
-			if b.Kind == contract.BookMatch {
+			if b.Kind == contract.BookMatch && b.Set == nil {
 				x.formerMatches[b.Day] = append(x.formerMatches[b.Day], b.Reference)
 			}
+			continue
+		}
+		if b.Set != nil {
 			continue
 		}
 		if b.Kind.NamesPayment() {
@@ -89,6 +95,10 @@ func RuleFits(rule contract.BookingRule, text string, a money.Amount) bool {
 	return within && foldText(rule.Text) != "" && strings.Contains(foldText(text), foldText(rule.Text))
 }
 
+func amountOf(b contract.Booking) amount {
+	return amount{signedMinor(b.Amount.Value, b.Amount.Currency), money.Currency(b.Amount.Currency)}
+}
+
 // positionOf returns the place whose position has the rows of a statement.
 func positionOf(s *ops.StoredStatement) string { return cmp.Or(placeOf(s), dayclose.UnknownPlace) }
 
@@ -130,6 +140,7 @@ func (r *rules) itemOf(l line, p *payment, kind ops.BreakKind) *ops.BreakItem {
 	offer(onRail && p != nil && p.HasLegs && p.State == contract.Committed && p.opposes(l), contract.BookReturn)
 	offer(onRail && (p == nil || r.bookings.mismatched(l, p)) && l.Amount.Minor > 0, contract.BookCredit)
 	offer(true, contract.BookCharge, contract.BookTransfer, contract.BookMatch)
+	offer(onRail && p == nil && l.Amount.Minor < 0 && l.Member == "" && !isSubmission(l.Key), contract.BookDebit)
 	offer(onRail && p == nil, contract.BookReturn)
 	offer(true, contract.BookWriteOff)
 	return item
@@ -204,19 +215,24 @@ func (s *Service) CheckBooking(ctx context.Context, tenant string, b contract.Bo
 	if !stored {
 		return booked.checkWithdrawn(b), nil
 	}
+	if isMatched, err := s.holds(ctx, booked.sets.byRow[b.Row]); isMatched || err != nil {
+		return "the row is matched under another break", err
+	}
 	if link := booked.links[b.Row]; b.Kind == contract.BookMatch && link.Kind == b.Kind && link.Reference == b.Reference {
 		return "the row is matched to that payment already, which has not moved this money", nil
 	}
-	if b.Kind != contract.BookCredit && b.Kind != contract.BookReturn {
+	if !movesCustomerMoney(b.Kind) {
 		return "", nil
 	}
-	hasMovedMoney := func(o ops.Booking) bool {
-		return o.Row == b.Row && o.ReversedAt == 0 && (o.Kind == contract.BookCredit || o.Kind == contract.BookReturn)
-	}
+	hasMovedMoney := func(o ops.Booking) bool { return o.Row == b.Row && o.ReversedAt == 0 && movesCustomerMoney(o.Kind) }
 	if booked.amounts[b.Row] != 0 || slices.ContainsFunc(all, hasMovedMoney) {
 		return "the row is booked under another break", nil
 	}
 	return s.findLatePayment(ctx, tenant, b, names)
+}
+
+func movesCustomerMoney(kind contract.BookingKind) bool {
+	return kind.NamesPayment() && kind != contract.BookMatch
 }
 
 // findLatePayment looks for a payment with the amount and one of the references of a row. Its notification may have come after the
@@ -226,8 +242,8 @@ func (s *Service) findLatePayment(ctx context.Context, tenant string, b contract
 	err = ops.NewPaymentRecords(s.store).Named(ctx, names, func(t *ops.PaymentRecord) error {
 		p, known := r.paymentOf(t), ownReferences(t)
 		named := slices.ContainsFunc(known, func(name string) bool { return slices.Contains(names, name) })
-		sameMoney := p.Transit.Place == b.Place && p.moved() == parseAmount(b.Amount.Value, b.Amount.Currency)
-		isThisBooking := t.Payment != nil && t.Payment.Terms.Received == b.Reference
+		sameMoney := p.Transit.Place == b.Place && p.moved() == amountOf(b)
+		isThisBooking := isMadeBy(t, b)
 		if named && sameMoney && !isThisBooking && p.State != contract.Aborted {
 			problem = "the row names the payment " + p.ID + ", so match it to that"
 		}

@@ -65,6 +65,8 @@ type finding struct {
 	legacyDifference string
 	// stray is its row, if that has no payment.
 	stray *line
+	// open are the rows of its payment that a set may take.
+	open []line
 }
 
 // verdict is the result of comparing one group.
@@ -75,6 +77,8 @@ type verdict struct {
 	inFlight, atCutoff, uncovered bool
 	// changing is true if a payment is in flight because it has changed during the run.
 	changing bool
+	// lacksRow is true if the payment has no row at all, whether or not that is due.
+	lacksRow bool
 }
 
 // rules compare a group. They are a pure function of it.
@@ -86,10 +90,10 @@ type rules struct {
 	// began is when the run began. What changed later may be ahead of the books that were read.
 	began time.Time
 	// statements are the stored ones, and last the run's own, which is current too.
-	statements []ops.StoredStatement
-	current    *ops.StoredStatement
-	bookings   bookings
-	neverCame  neverCame
+	statements  []ops.StoredStatement
+	current     *ops.StoredStatement
+	bookings    bookings
+	adjustments adjustments
 	// limits bound each row that its type explains, and dayLimits their sum.
 	limits, dayLimits typeLimits
 	// suspense has the suspense accounts that are compared, by currency.

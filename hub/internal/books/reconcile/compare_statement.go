@@ -35,6 +35,10 @@ func (r *rules) unbookedRows(g *group, p *payment, v *verdict) (rows []line) {
 		if l.Discrepancy != nil || r.hasDetail(g, l) {
 			continue
 		}
+		if l.Set != "" {
+			v.rows = append(v.rows, rowOfSet(l))
+			continue
+		}
 		isMatch := func(id string) bool { return r.bookings.links[id].Kind == contract.BookMatch }
 		l.booked, l.isMatched = r.bookings.amounts[l.ID], isMatch(l.ID) || isMatch(storedID(l.ID)) // The match of a sum holds for its shares.
 		l.Amount.Minor -= l.booked

@@ -18,7 +18,7 @@ import (
 	model "github.com/payhub/payhub/internal/payment"
 )
 
-// Credit is a booking that gives the money of a row to a customer.
+// Credit is a booking that gives the money of a row to a customer, or a debit that takes it.
 type Credit struct {
 	service *Service
 	target  contract.ActionTarget
@@ -52,9 +52,12 @@ func (c Credit) References(ctx context.Context) ([]string, error) {
 	return slices.Compact(names), err
 }
 
-// Check returns how the credit could give the row's money to a customer twice, or "".
+// Check returns how the credit could give the row's money to a customer twice, or the debit take it twice, or "".
 func (c Credit) Check(ctx context.Context) (problem string, err error) {
 	b := c.target.Booking
+	if b.Kind == contract.BookDebit {
+		return c.checkDebit(ctx)
+	}
 	references, err := c.References(ctx)
 	switch {
 	case err != nil:
@@ -90,26 +93,26 @@ func (c Credit) findWithdrawnCredit(ctx context.Context, booked bookings) (probl
 	r := &rules{tenant: c.target.Tenant, rails: c.service.Rails[c.target.Tenant]}
 	for _, row := range slices.Sorted(maps.Keys(booked.links)) {
 		credit := booked.links[row]
-		sameMoney := parseAmount(credit.Amount.Value, credit.Amount.Currency) == parseAmount(b.Amount.Value, b.Amount.Currency)
-		if credit.Kind != contract.BookCredit || credit.Place != b.Place || !sameMoney {
+		sameMoney := amountOf(credit.Booking) == amountOf(*b)
+		if credit.Kind != b.Kind || credit.Place != b.Place || !sameMoney {
 			continue
 		}
-		if isStored, err := c.hasRow(ctx, credit); err != nil {
+		if isStored, err := c.service.hasRow(ctx, credit.Key, credit.Row); err != nil {
 			return "", err
 		} else if isStored {
 			continue
 		}
 		err := ops.NewPaymentRecords(c.service.store).Named(ctx, []string{credit.Reference}, func(t *ops.PaymentRecord) error {
 			p := r.paymentOf(t)
-			isItsPayment := t.Payment != nil && t.Payment.Terms.Received == credit.Reference && p.Transit.Place == b.Place
+			isItsPayment := isMadeBy(t, credit.Booking) && p.Transit.Place == b.Place
 			if !isItsPayment || !p.concerns(r.tenant) || p.State == contract.Aborted {
 				return nil
 			}
-			lacksRow, err := c.lacksRow(ctx, t, p, booked)
+			lacksRow, err := c.service.lacksRow(ctx, t, p, booked)
 			if lacksRow {
-				problem = fmt.Sprintf("the payment %s has credited this amount for the row %s, whose statement was replaced or withdrawn: "+
+				problem = fmt.Sprintf("the payment %s has %sed this amount for the row %s, whose statement was replaced or withdrawn: "+
 					"if it is the same money, match this row to that payment, and otherwise book that payment's own break first",
-					p.ID, credit.Reference)
+					p.ID, b.Kind, cmp.Or(t.Payment.Terms.PaidOut, credit.Reference))
 			}
 			return err
 		})
@@ -120,10 +123,15 @@ func (c Credit) findWithdrawnCredit(ctx context.Context, booked bookings) (probl
 	return "", nil
 }
 
-// hasRow reports whether a statement still has the row of a booking.
-func (c Credit) hasRow(ctx context.Context, b ops.Booking) (bool, error) {
-	rows, err := storedLines(ctx, c.service.store, b.Key)
-	return slices.ContainsFunc(rows, func(l line) bool { return l.is(b.Row) }), err
+// hasRow reports whether a statement still has a row.
+func (s *Service) hasRow(ctx context.Context, key, id string) (bool, error) {
+	rows, err := storedLines(ctx, s.store, key)
+	return slices.ContainsFunc(rows, func(l line) bool { return l.is(id) }), err
+}
+
+// isMadeBy reports whether a booking has started a payment. A debit names its payment's id, and any other its receipt.
+func isMadeBy(t *ops.PaymentRecord, b contract.Booking) bool {
+	return t.Payment != nil && (t.Payment.Terms.Received == b.Reference || b.Kind == contract.BookDebit && t.TransactionID == b.Reference)
 }
 
 // findPayment looks for a payment that has credited the row's money, or may still do so.
@@ -214,7 +222,7 @@ func (c Credit) isForAccount(t *ops.PaymentRecord) bool {
 
 // checkCommitted covers a payment that no row accounts for, such as a collection that was decided without its receipt.
 func (c Credit) checkCommitted(ctx context.Context, t *ops.PaymentRecord, p payment, booked bookings) (problem string, err error) {
-	if lacksRow, err := c.lacksRow(ctx, t, p, booked); !lacksRow {
+	if lacksRow, err := c.service.lacksRow(ctx, t, p, booked); !lacksRow {
 		return "", err
 	}
 	if needsNone, err := c.isReturnWithoutRow(ctx, p); needsNone || err != nil {
@@ -265,20 +273,23 @@ func (c Credit) isReturnWithoutRow(ctx context.Context, p payment) (needsNone bo
 	return needsNone, err
 }
 
-func (c Credit) lacksRow(ctx context.Context, t *ops.PaymentRecord, p payment, booked bookings) (bool, error) {
+func (s *Service) lacksRow(ctx context.Context, t *ops.PaymentRecord, p payment, booked bookings) (bool, error) {
 	if writtenOff := booked.amounts[p.Key] != 0; writtenOff {
 		return false, nil
+	}
+	if isMatched, err := s.isInSet(ctx, p.ID, booked); isMatched || err != nil {
+		return false, err
 	}
 	names := namesOf(t, p.Key)
 	for _, link := range booked.links {
 		if !slices.Contains(names, link.Reference) {
 			continue
 		}
-		if isStored, err := c.hasRow(ctx, link); isStored || err != nil {
+		if isStored, err := s.hasRow(ctx, link.Key, link.Row); isStored || err != nil {
 			return false, err
 		}
 	}
-	rows, err := storedLines(ctx, c.service.store, names...)
+	rows, err := storedLines(ctx, s.store, names...)
 	isItsRow := func(l line) bool {
 		return l.moves() && (p.matches(l) || !p.opposes(l) && hasConfirmedReceipt(t, l.Receipt))
 	}

@@ -11,7 +11,8 @@
 // breaks and the figures of its day from all of that day's rows.
 //
 // One equation decides whether a payment agrees with its rows (equation.go). Package rowmatch says what a sum stands for
-// (sums.go), and which payout a row without one resembles (suggestions.go).
+// (sums.go), and which payout a row without one resembles (suggestions.go). Operators match any other rows and payments that add up
+// (sets.go), and package setmatch suggests those.
 //
 // A run copies payments, postings, holds, statement rows and open breaks into a scratch file that sorts them by payment (items.go),
 // and judges one payment at a time (compare.go). Its memory does not grow with the number of payments. [Service] queues runs in the

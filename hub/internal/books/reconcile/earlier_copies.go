@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/payhub/payhub/hub/internal/books/statement"
 	"github.com/payhub/payhub/internal/ops"
 )
 
@@ -97,4 +98,52 @@ func (r *intake) eachStored(ctx context.Context, keys []string, visit func(line)
 		}
 	}
 	return nil
+}
+
+// printedRow is what a file says of a row, whatever the hub knows of its references.
+type printedRow struct {
+	account, receipt, day, text string
+	amount                      amount
+	status                      statement.Status
+}
+
+func (l line) printed() printedRow {
+	return printedRow{l.Account, l.Receipt, l.Day, l.Text, amount(l.Amount), l.Status}
+}
+
+// loadBookedRows reads the rows of the day that are booked in the journal or in a set, with the other rows under their keys.
+func (r *intake) loadBookedRows(ctx context.Context) error {
+	if !r.options.Replace {
+		return nil
+	}
+	keys := r.bookings.sets.keys()
+	for _, b := range r.bookings.ofRows {
+		if b.Day == r.date {
+			keys = append(keys, b.Key)
+		}
+	}
+	r.bookedRows = map[printedRow][]line{}
+	return r.eachStored(ctx, slices.Compact(slices.Sorted(slices.Values(keys))), func(l line) {
+		from := r.statementOf(l)
+		isOfRail := r.options.Rail == "" || placeOf(from) == ops.PlaceRailPrefix+r.options.Rail
+		if from.Date == r.date && isOfRail && l.ID != "" {
+			r.bookedRows[l.printed()] = append(r.bookedRows[l.printed()], l)
+		}
+	})
+}
+
+// keepBookedID gives a row of a replacement the id and the key that it was stored under, and reports whether it did. A new id would
+// depend on the payments that the hub has learnt of since. The row would lose its booking, and get a break that invites a second one.
+func (r *intake) keepBookedID(l *line) bool {
+	copies := r.bookedRows[l.printed()]
+	if len(copies) == 0 {
+		return false
+	}
+	stored := copies[0]
+	isBooked := r.bookings.counts[stored.ID] > 0 || r.bookings.sets.byRow[stored.ID] != nil
+	if !isBooked && !slices.Equal(stored.References, l.References) { // A corrected layout may have found its payment.
+		return false
+	}
+	l.ID, l.Key, r.bookedRows[l.printed()] = stored.ID, stored.Key, copies[1:]
+	return true
 }

@@ -94,6 +94,7 @@ func (r *rules) reportRemainder(g *group, p *payment, s *rowSet, v *verdict) {
 		v.findings = append(v.findings, f)
 		return
 	}
+	v.lacksRow = (left.isMissing || left.isInTransit) && len(s.ofPayment()) == 0
 	if left.agrees() {
 		r.reportWrongOriginal(g, p, s, v)
 		return
@@ -103,6 +104,7 @@ func (r *rules) reportRemainder(g *group, p *payment, s *rowSet, v *verdict) {
 	if v.inFlight { // Nothing can be booked yet, and a dismissal must not hide a difference that outlasts the outcome.
 		f.Item, f.Compensable, f.subject = nil, false, f.subject+" in flight"
 	}
+	r.addOpenRows(&f, p, s, left)
 	v.findings = append(v.findings, f)
 }
 

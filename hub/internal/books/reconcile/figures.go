@@ -64,6 +64,7 @@ func (f *figures) add(g *group, v *verdict) {
 			}
 		}
 	}
+	f.closeEarlierRows(g, difference)
 	for _, gap := range g.gaps {
 		difference[position{gap.Place, gap.Missing.Currency}] += gap.Missing.Minor
 	}
@@ -85,6 +86,24 @@ func (f *figures) add(g *group, v *verdict) {
 			item.PaidOn = f.day.dateOf(p.Started)
 		}
 		f.open = append(f.open, item)
+	}
+}
+
+// closeEarlierRows cancels the open items of a set's earlier rows, on the day of its last one. Each has its day, because a position that
+// starts later has that row in its first balance.
+func (f *figures) closeEarlierRows(g *group, difference map[position]int64) {
+	if len(g.lines) == 0 || g.lines[0].Set == "" || f.bookings.sets.byID[g.lines[0].Set].lastRow().Day != f.date {
+		return
+	}
+	for _, l := range g.lines {
+		from := f.statementOf(l)
+		at := position{positionOf(from), l.Amount.Currency}
+		if from.Date < f.date && f.floats[at] {
+			difference[at] += l.Amount.Minor
+			f.open = append(f.open, ops.OpenItem{
+				Place: at.place, Currency: string(at.currency), Reference: g.key, Amount: l.Amount.Neg().Decimal(), PaidOn: from.Date,
+			})
+		}
 	}
 }
 

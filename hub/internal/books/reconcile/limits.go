@@ -45,9 +45,9 @@ func (r *rules) aboveLimit(g *group, l line) finding {
 // itemOfItsOwn returns the break of a row that is no part of a payment, even if it names one.
 func (r *rules) itemOfItsOwn(g *group, l line, detail string) finding {
 	f := r.statementFinding(g, nil, &rowSet{paid: []line{l}}, ops.BreakMissingInHub, detail)
-	if l.Amount.Minor < 0 { // money out under a payment's reference is no return of it
+	if l.Amount.Minor < 0 { // Money out under a payment's reference is no return of it, and no further withdrawal.
 		f.Item.Bookings = slices.DeleteFunc(f.Item.Bookings, func(kind contract.BookingKind) bool {
-			return kind == contract.BookReturn && len(g.payments) > 0
+			return (kind == contract.BookReturn || kind == contract.BookDebit) && len(g.payments) > 0
 		})
 	}
 	return f
@@ -74,7 +74,7 @@ func (r *rules) addTyped(sums moveSums, row accountedRow) {
 	if from.Date != r.date || !row.moves() {
 		return
 	}
-	if row.isTyped() && row.fate == rowFate(row.Kind) && row.rule == "" {
+	if row.isTyped() && row.fate == rowFate(row.Kind) && row.rule == "" && row.Set == "" {
 		sums.add(move{placeOf(from), ops.Category(row.Kind), row.size()})
 	}
 	fee := amount{row.Fee, row.Amount.Currency}.abs()

@@ -44,6 +44,8 @@ type line struct {
 	InCreditText bool `json:",omitempty"`
 	// NamedOriginal is the payment that a return's row names, if the return is not booked on that.
 	NamedOriginal string `json:",omitempty"`
+	// Set is the id of the approved set that explains it. With Member, it is that set's charge.
+	Set string `json:",omitempty"`
 	// booked is the part of its amount that bookings account for, and that Amount lacks.
 	booked int64
 	// isMatched reports that an operator has matched it to its payment.
@@ -190,8 +192,9 @@ func distinct(tenant string, copies []*sourced) *rowIndex {
 		if s.ID == "" && (s.from.Run != run || s.part() != file) {
 			run, file, x.unclaimed = s.from.Run, s.part(), map[rowShape][]*sourced{}
 			for _, earlier := range x.rows {
-				shape := rowShape{earlier.size(), earlier.Status}
-				x.unclaimed[shape] = append(x.unclaimed[shape], earlier)
+				if shape := (rowShape{earlier.size(), earlier.Status}); earlier.from.Run != run || earlier.part() != file {
+					x.unclaimed[shape] = append(x.unclaimed[shape], earlier)
+				}
 			}
 		}
 		x.add(s)

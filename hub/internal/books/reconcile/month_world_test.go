@@ -26,6 +26,8 @@ type business struct {
 	books    map[string]*world
 	rails    map[string]*provider
 	payments int64
+	// receipts replace the usual ones, by the key of a payment that has not begun.
+	receipts map[int64]string
 }
 
 // provider has a rail's rows since its last statement, and its balance before them.
@@ -76,7 +78,7 @@ func (b *business) leg(id, place string, cents int64) model.Leg {
 // begin starts a payment of green, and runs it until the payer's money is held or collected.
 func (b *business) begin(refundOf string, legs ...model.Leg) *journaled {
 	b.payments++
-	p := &journaled{key: b.payments}
+	p := &journaled{key: b.payments, receipt: b.receipts[b.payments]}
 	terms := model.Terms{
 		TransactionID: fmt.Sprintf("pay-%05d", b.payments), Tenant: "green", Amount: model.Wire(legs[1].Amount), Legs: legs, RefundOf: refundOf,
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/ops"
 	model "github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/lineage"
 )
 
 // Payments is what a run reads of the operations store.
@@ -20,6 +21,7 @@ type Payments interface {
 	Named(ctx context.Context, names []string, visit func(*ops.PaymentRecord) error) error
 	// AllNamed is Named for one name that any number of payments with legs may have.
 	AllNamed(ctx context.Context, name string) ([]*model.Payment, error)
+	Lineage(ctx context.Context, p *model.Payment) (*lineage.Lineage, error)
 	History(ctx context.Context, instance int64) ([]ops.Event, error)
 }
 
@@ -105,7 +107,7 @@ func (r *rules) paymentOf(t *ops.PaymentRecord) payment {
 		if terms := t.Payment.Terms; terms.Evidence.Row && terms.PaidAt > 0 {
 			p.Transit.RowDay = time.UnixMilli(terms.PaidAt).UTC().Format(time.DateOnly)
 		}
-		r.neverCame.apply(&p)
+		r.adjustments.apply(&p)
 	} else {
 		p.addResults(t)
 		p.addMoves(r.tenant, p.releasedLegs(t, releasedRail(r.rails)), t.Details.Original != "")

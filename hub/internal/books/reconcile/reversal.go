@@ -31,13 +31,16 @@ func PlanReversal(ctx context.Context, s *Service, tenant, breakID string) (reve
 	case b.Kind == contract.BookReturn:
 		return reversal, "its return has moved a customer's money, and a return cannot be refunded: " +
 			"make a new payment between that account and the right one", nil
+	case b.Kind == contract.BookDebit:
+		return reversal, "its debit has moved a customer's money, in the payment " + b.Reference +
+			": make a new payment between that account and the right one", nil
 	case b.Kind == contract.BookCredit:
 		id, err := creditedPayment(ctx, s, tenant, b.Reference)
 		return reversal, "its credit has moved a customer's money: give that back to the payer with payhub payment refund " + id +
 			", or move it with payhub payment correct", err
 	}
 	for _, later := range all[i+1:] {
-		if later.ReversedAt == 0 && differenceOf(later.Booking) == differenceOf(b.Booking) {
+		if later.ReversedAt == 0 && buildsOn(later.Booking, b.Booking) {
 			return reversal, "the later booking of the break " + later.Break + " builds on it, so reverse that first", nil
 		}
 	}
@@ -47,6 +50,12 @@ func PlanReversal(ctx context.Context, s *Service, tenant, breakID string) (reve
 	reversal = b.Booking
 	reversal.Kind, reversal.Reverses = contract.BookReversal, b.Kind
 	return reversal, "", nil
+}
+
+// buildsOn reports whether a later booking is about the difference of an earlier one, or about a row or a share of its set.
+func buildsOn(later, b contract.Booking) bool {
+	isItsRow := func(row contract.MatchedRow) bool { return row.ID == storedID(later.Row) }
+	return differenceOf(later) == differenceOf(b) || b.Set != nil && slices.ContainsFunc(b.Set.Rows, isItsRow)
 }
 
 // creditedPayment returns the id of the payment with a receipt, or a placeholder if the store lacks it.
@@ -71,6 +80,9 @@ func (x bookings) reopen(findings []finding) {
 		}
 		if f.Item.Reversals = x.reversals[cmp.Or(f.Item.Row, f.Item.Key)]; f.Item.Reversals > 0 {
 			f.subject += fmt.Sprint(" after reversal ", f.Item.Reversals)
+		}
+		if lapsed := x.sets.byRow[f.Item.Row]; lapsed != nil {
+			f.subject += " after match " + lapsed.ID
 		}
 	}
 }

@@ -121,7 +121,7 @@ func (r *run) execute(ctx context.Context, folder string, statement []byte) (err
 	listed := period{r.day.from.Add(-clockSkew), r.day.to.Add(correctionWindow)}
 	for _, step := range []func(context.Context) error{
 		r.catchUp,
-		r.loadNeverCame,
+		r.loadAdjustments,
 		r.loadPayments,
 		r.loadOpenBreaks,
 		rows.loadHistory, // after the breaks, so that it has the statement of each
@@ -237,6 +237,9 @@ func (r *run) lookUp(ctx context.Context, names []string, visit func(*ops.Paymen
 		err := r.payments.Named(ctx, indexed, func(t *ops.PaymentRecord) error {
 			if p := r.paymentOf(t); slices.ContainsFunc(namesOf(t, p.Key), func(name string) bool { return wanted[name] }) {
 				visit(t, p)
+			}
+			if r.scratch == nil { // A [Matcher] has none.
+				return nil
 			}
 			return r.scratch.err
 		})

@@ -15,6 +15,7 @@ import (
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/ops"
 	model "github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/lineage"
 )
 
 var nairobi = time.FixedZone("EAT", 3*60*60)
@@ -96,6 +97,10 @@ func (w *world) Named(_ context.Context, names []string, visit func(*ops.Payment
 	return w.each(func(t *ops.PaymentRecord) bool {
 		return slices.ContainsFunc(t.References(), func(name string) bool { return slices.Contains(names, name) })
 	}, visit)
+}
+
+func (w *world) Lineage(_ context.Context, p *model.Payment) (*lineage.Lineage, error) {
+	return lineage.Unread(p, nil), nil
 }
 
 func (w *world) AllNamed(ctx context.Context, name string) (all []*model.Payment, _ error) {

@@ -122,6 +122,8 @@ type intake struct {
 	// members has those of the submissions that rows name, by id. hasParts is true if a row is a transaction of a batch entry.
 	members  map[string]*members
 	hasParts bool
+	// bookedRows are those that a replacement may repeat.
+	bookedRows map[printedRow][]line
 }
 
 // readOptions returns how a tenant's file is read.
@@ -157,6 +159,9 @@ func (r *intake) loadStatement(ctx context.Context, content []byte) error {
 	}
 	saved, err := r.history.Layouts(ctx, r.tenant)
 	if err != nil {
+		return err
+	}
+	if err := r.loadBookedRows(ctx); err != nil {
 		return err
 	}
 	options := r.fileOptions(saved)
@@ -287,7 +292,11 @@ func (r *intake) addRows(ctx context.Context, rows []statement.Row) error {
 		return err
 	}
 	for _, l := range lines {
-		r.stage.addLine(l.Key, true, l)
+		key := l.Key
+		if r.keepBookedID(&l) {
+			key = cmp.Or(r.scratch.resolve(l.Key).Key, l.Key)
+		}
+		r.stage.addLine(key, true, l)
 	}
 	return errors.Join(r.scratch.err, r.stage.err, ctx.Err())
 }

@@ -60,7 +60,7 @@ func (r *intake) joinEntries(ctx context.Context, lines []line) error {
 
 // loadRowsOfDay copies the rows that the day's other statements have stored, and their payments. The day's figures need them all.
 func (r *intake) loadRowsOfDay(ctx context.Context) error {
-	if err := r.loadFormerMatches(ctx); err != nil {
+	if err := errors.Join(r.loadFormerMatches(ctx), r.compareSetsOfDay(ctx)); err != nil {
 		return err
 	}
 	var linked []string
@@ -132,7 +132,7 @@ func (r *intake) loadRowsOfOtherDays(ctx context.Context) error {
 	if err := load(r.bookings.writtenOffGains()); err != nil {
 		return err
 	}
-	for ids := range slices.Chunk(slices.Sorted(maps.Keys(r.submissions)), batchSize) {
+	for ids := range slices.Chunk(slices.AppendSeq(r.bookings.sets.keys(), maps.Keys(r.submissions)), batchSize) {
 		if err := load(ids); err != nil {
 			return err
 		}
@@ -162,7 +162,7 @@ func (r *intake) merge(ctx context.Context) error {
 	moved, booked, newAccount := accountSums{}, map[string]bool{}, r.hasNewAccount()
 	var fresh []ops.StatementRow
 	details, err := r.addUpDetails()
-	if err != nil {
+	if err = errors.Join(err, r.findRowsOfSets()); err != nil {
 		return err
 	}
 	err = r.stage.eachGroup(func(g *group) error {
@@ -198,12 +198,13 @@ func (r *intake) merge(ctx context.Context) error {
 			if s.Run != "" {
 				continue
 			}
+			key := s.Key
 			s.Key, s.Listed = "", 0
 			record, err := json.Marshal(s.line)
 			if err != nil {
 				return err
 			}
-			fresh = append(fresh, ops.StatementRow{Number: s.Number, Key: g.key, Entry: s.entry(r.tenant), Record: record})
+			fresh = append(fresh, ops.StatementRow{Number: s.Number, Key: key, Entry: s.entry(r.tenant), Record: record})
 		}
 		if len(fresh) < 4*batchSize {
 			return ctx.Err()
@@ -222,7 +223,10 @@ func (r *intake) distinctRows(g *group) []*sourced {
 	copies := make([]*sourced, len(g.lines))
 	for i, l := range g.lines {
 		if l.Run == "" {
-			l.Key, l.Listed, l.Directed = g.key, 1, l.Directed || r.survey.signed()
+			l.Listed, l.Directed = 1, l.Directed || r.survey.signed()
+		}
+		if l.Run == "" && l.ID == "" {
+			l.Key = g.key
 		}
 		copies[i] = &sourced{l, r.statementOf(l)}
 	}
@@ -236,6 +240,9 @@ func (r *intake) distinctRows(g *group) []*sourced {
 // place puts a row beside its payment: the one that it names, or the one that it is booked to.
 func (r *intake) place(ctx context.Context, key string, s *sourced) (err error) {
 	l := s.line
+	if m := r.bookings.sets.byRow[l.ID]; m.holds() {
+		return r.placeInSet(ctx, m, s)
+	}
 	if link, linked := r.bookings.links[l.ID]; linked && !isSubmission(link.Reference) {
 		payment := r.scratch.paymentOfBooking(link)
 		key, l.Elsewhere, l.Kind = cmp.Or(payment, key), payment == "", statement.Payment

@@ -24,6 +24,8 @@ const maxUnmatched = 2 * rail.MaxSubmissionSize
 type unmatched struct {
 	rows    []strayRow
 	members []openMember
+	// candidates are for sets, which need no submission.
+	candidates candidates
 }
 
 type strayRow struct {
@@ -73,16 +75,46 @@ func (u *unmatched) add(r *rules, g *group, v *verdict) {
 	}
 }
 
-// suggest lists the suggested matches of the day's rows. Another day lists its own when it is repeated.
+// suggestionList stores the suggestions for the rows of a run's day. Another day lists its own when it is repeated.
+type suggestionList struct {
+	run  *run
+	into *figures
+	rows int
+	// isTaken has the ids of the breaks and the payments that are suggested.
+	isTaken map[string]bool
+}
+
+// count counts a suggested row, and reports whether it is of the run's day.
+func (l *suggestionList) count(day string) bool {
+	r := l.run
+	if day == r.date {
+		l.rows++
+	} else if r.current != nil || r.removal.by == byBooking {
+		r.outcome.changedDays[day] = r.began.UnixMilli()
+	}
+	return day == r.date
+}
+
+// add suggests one row for a payment or a submission.
+func (l *suggestionList) add(breakID, day string, row move, to string, instance int64) {
+	l.isTaken[breakID], l.isTaken[to] = true, true
+	if row.Category = categorySuggested; l.count(day) {
+		l.into.list(row, ops.DayItem{Break: breakID, Reference: to, InstanceKey: instance})
+	}
+}
+
 func (r *run) suggest(u *unmatched, into *figures) {
-	count := 0
+	list := &suggestionList{run: r, into: into, isTaken: map[string]bool{}}
+	u.suggestMembers(list)
+	r.suggestSets(u.candidates.all, list)
+	if list.rows > 0 {
+		r.warn(fmt.Sprintf("a match is suggested for %d of the rows: accept them with payhub break book ID --as match --suggested", list.rows))
+	}
+}
+
+func (u *unmatched) suggestMembers(into *suggestionList) {
 	list := func(row strayRow, to string, instance int64) {
-		if row.day == r.date {
-			into.list(move{row.place, categorySuggested, amount(row.Amount)}, ops.DayItem{Break: row.breakID, Reference: to, InstanceKey: instance})
-			count++
-		} else if r.current != nil || r.removal.by == byBooking {
-			r.outcome.changedDays[row.day] = r.began.UnixMilli()
-		}
+		into.add(row.breakID, row.day, move{Place: row.place, Amount: amount(row.Amount)}, to, instance)
 	}
 	type sum struct {
 		submission string
@@ -117,9 +149,6 @@ func (r *run) suggest(u *unmatched, into *figures) {
 			}
 		}
 	}
-	if count > 0 {
-		r.warn(fmt.Sprintf("a match is suggested for %d of the rows: accept them with payhub break book ID --as match --suggested", count))
-	}
 }
 
 // reportQuotedCredits reports each credit that names a failed payout only in its text, and returns the other rows. p may be nil.
@@ -145,16 +174,19 @@ type Suggestion struct {
 	Instance int64
 }
 
-// Suggestions returns that of a break, and then others of its day, rail and currency, up to a limit. It returns none if the break has
-// none. The break must have an item.
+// Suggestions returns those for single rows of a break's day, rail and currency, up to a limit. That of the break itself comes first.
+// The break must have an item.
 func Suggestions(ctx context.Context, store *ops.Store, of ops.BreakCase, limit int) ([]Suggestion, error) {
-	items, err := suggestedItems(ctx, ops.NewDays(store), of)
-	own := slices.IndexFunc(items, func(item ops.DayItem) bool { return item.Break == of.ID })
-	if err != nil || own < 0 {
+	items, err := suggestedItems(ctx, ops.NewDays(store), of, categorySuggested)
+	if err != nil {
 		return nil, err
 	}
-	all := []Suggestion{{of, items[own].Reference, items[own].InstanceKey}}
-	for batch := range slices.Chunk(slices.Delete(items, own, own+1), limit) {
+	var all []Suggestion
+	if own := slices.IndexFunc(items, func(item ops.DayItem) bool { return item.Break == of.ID }); own >= 0 {
+		all = append(all, Suggestion{of, items[own].Reference, items[own].InstanceKey})
+		items = slices.Delete(items, own, own+1)
+	}
+	for batch := range slices.Chunk(items, limit) {
 		byBreak := map[string]ops.DayItem{}
 		for _, item := range batch {
 			byBreak[item.Break] = item
@@ -176,7 +208,7 @@ func Suggestions(ctx context.Context, store *ops.Store, of ops.BreakCase, limit 
 	return all, nil
 }
 
-func suggestedItems(ctx context.Context, store ops.Days, of ops.BreakCase) (items []ops.DayItem, _ error) {
+func suggestedItems(ctx context.Context, store ops.Days, of ops.BreakCase, category ops.Category) (items []ops.DayItem, _ error) {
 	row := of.Break.Item
 	days, err := store.Figures(ctx, of.Tenant)
 	i := slices.IndexFunc(days, func(day ops.DayFigures) bool { return day.Date == row.Day })
@@ -184,7 +216,7 @@ func suggestedItems(ctx context.Context, store ops.Days, of ops.BreakCase) (item
 		return nil, err
 	}
 	for page := 0; ; page++ {
-		found, err := store.Items(ctx, days[i].Run, ops.Figure{Place: row.Place, Currency: row.Currency, Category: categorySuggested}, page)
+		found, err := store.Items(ctx, days[i].Run, ops.Figure{Place: row.Place, Currency: row.Currency, Category: category}, page)
 		if items = append(items, found.Items...); err != nil || found.Next == "" {
 			return items, err
 		}

@@ -144,7 +144,7 @@ func (r *intake) itemise(ctx context.Context, key string, rows []*sourced, detai
 	byDay := func(a, b *sourced) int { return cmp.Compare(a.from.Date, b.from.Date) }
 	for _, s := range slices.SortedStableFunc(slices.Values(rows), byDay) {
 		link, isLinked := r.bookings.links[s.ID]
-		isBooked := isLinked && !isSubmission(link.Reference) || r.bookings.amounts[s.ID] != 0
+		isBooked := isLinked && !isSubmission(link.Reference) || r.bookings.amounts[s.ID] != 0 || r.bookings.sets.byRow[s.ID].holds()
 		if isBooked || !s.moves() || s.PartOf != "" && !isSubmission(key) {
 			counted = append(counted, s)
 			continue

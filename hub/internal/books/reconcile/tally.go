@@ -35,6 +35,7 @@ func (r *run) compare(ctx context.Context) error {
 		r.clear(g, &v)
 		r.countPayments(t, g, &v)
 		t.figures.add(g, &v)
+		t.unmatched.candidates.add(&r.rules, g, &v)
 		if len(r.submissions) > 0 {
 			t.unmatched.add(&r.rules, g, &v)
 		}

@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"net/url"
 	"strconv"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -18,29 +19,53 @@ func breakBookCommand(a *kit.App) *cobra.Command {
 		Use: "book ID... --as KIND", Short: "book the statement rows of breaks; a second operator approves the action",
 		Args: kit.Arguments(1, 200, "1 to 200 break ids"),
 		Example: `  payhub break book 3f9a… --as charge --rule-limit 5.00 --reason 'stamp duty'
+  payhub break book 9d04… --as match --payment 6f2d…,81aa…,c3e0… --charge 1.50 --reason 'one settlement for three deposits'
   payhub break book 77c1… --as credit --account loan-17 --reason 'the notification was lost'`,
 	}
 	flags := c.Flags()
 	body := map[string]any{
-		"as":            flags.String("as", "", "match, credit, return, charge, transfer or write-off"),
-		"transactionId": flags.String("payment", "", "match, return: the payment's id"),
-		"account":       flags.String("account", "", "credit: the account, as the customer should have typed it"),
-		"reference":     flags.String("reference", "", "credit: the provider's receipt; return: its id of the return; the row's by default"),
-		"ruleLimit":     flags.String("rule-limit", "", "charge, transfer: book later rows like this one too, up to this amount each"),
-		"ruleText":      flags.String("rule-text", "", "what the description of those rows contains; all of this row's by default"),
+		"as":        flags.String("as", "", "match, credit, debit, return, charge, transfer or write-off"),
+		"account":   flags.String("account", "", "credit: the account, as the customer should have typed it; debit: the account"),
+		"reference": flags.String("reference", "", "credit: the provider's receipt; return: its id of the return; the row's by default"),
+		"ruleLimit": flags.String("rule-limit", "", "charge, transfer: book later rows like this one too, up to this amount each"),
+		"ruleText":  flags.String("rule-text", "", "what the description of those rows contains; all of this row's by default"),
 	}
+	var paymentIDs idList
+	flags.Var(&paymentIDs, "payment", "return: the payment's id; match: the ids of the payments, with commas between them")
+	charge := flags.String("charge", "", "match: what the provider has kept of the payments")
 	suggested := flags.Bool("suggested", false, "match: take all suggested matches of the break's day and rail")
 	_ = c.MarkFlagRequired("as") // the flag is defined above
 	o.AddTo(c)
 	c.RunE = func(c *cobra.Command, args []string) error {
 		body["ids"] = args
-		if *suggested { // An earlier release rejects the field.
+		// An earlier release rejects the fields of a set, and suggested.
+		if len(paymentIDs) > 1 {
+			body["transactionIds"] = paymentIDs
+		} else {
+			body["transactionId"] = paymentIDs.String()
+		}
+		if *charge != "" {
+			body["charge"] = *charge
+		}
+		if *suggested {
 			body["suggested"] = true
 		}
 		return a.Perform(c.Context(), "break book", breaksPath+"/book", o, body)
 	}
 	return c
 }
+
+// idList implements pflag.Value. It is a string to scripts, which may repeat the flag or separate ids by commas.
+type idList []string
+
+func (l *idList) Set(ids string) error {
+	*l = append(*l, strings.FieldsFunc(ids, func(r rune) bool { return r == ',' })...)
+	return nil
+}
+
+func (l *idList) String() string { return strings.Join(*l, ",") }
+
+func (*idList) Type() string { return "string" }
 
 // rulesFlag adds the flag that names a tenant, and returns a function that gives the path of its rules.
 func rulesFlag(c *cobra.Command) (path func() string) {

@@ -805,7 +805,7 @@ paths:
           description: OK
           content:
             application/json:
-              schema: {type: object, required: [headings, rows], properties: {problem: {type: string}, read: {type: array, items: {type: object, required: [line, amount, currency], properties: {line: {type: integer}, date: {type: string}, references: {type: array, items: {type: string}}, amount: {type: string}, currency: {type: string}, status: {type: string}}}}, columns: {type: object, additionalProperties: {type: string}}, headings: {type: array, items: {type: string}}, rows: {type: array, items: {type: array, items: {type: string}}}}}
+              schema: {type: object, required: [headings, rows], properties: {problem: {type: string}, table: {$ref: "#/components/schemas/StatementTable"}, read: {type: array, items: {type: object, required: [line, amount, currency], properties: {line: {type: integer}, date: {type: string}, references: {type: array, items: {type: string}}, amount: {type: string}, currency: {type: string}, status: {type: string}}}}, columns: {type: object, additionalProperties: {type: string}}, headings: {type: array, items: {type: string}}, rows: {type: array, items: {type: array, items: {type: string}}}}}
         default: {$ref: "#/components/responses/Problem"}
   /api/v1/breaks/compensate:
     post:
@@ -4495,6 +4495,14 @@ components:
         tenantId: {type: string}
         date: {type: string, format: date, description: "the day in the tenant's time zone"}
         statement: {$ref: "#/components/schemas/Statement"}
+    StatementTable:
+      type: object
+      description: "the rows above a table's header, the header, and the first and the last rows below it"
+      required: [rows, headerLine, positions]
+      properties:
+        rows: {type: array, items: {type: object, required: [line, cells], properties: {line: {type: integer}, cells: {type: array, items: {type: string}}}}}
+        headerLine: {type: integer}
+        positions: {type: object, additionalProperties: {type: integer}, description: "those of the columns that are recognised, from 1"}
     Statement:
       type: object
       additionalProperties: false
@@ -4684,7 +4692,7 @@ components:
             type: object
             required: [actionId, at, by, what, text]
             properties: {actionId: {type: string}, at: {$ref: "#/components/schemas/Time"}, by: {type: string}, what: {type: string}, assignee: {type: string}, text: {type: string}}
-    BookingKind: {type: string, enum: [match, credit, return, charge, transfer, write-off, end-rule, reversal]}
+    BookingKind: {type: string, enum: [match, credit, debit, return, charge, transfer, write-off, end-rule, reversal]}
     BookingRequest:
       type: object
       required: [ids, reason, as]
@@ -4694,7 +4702,9 @@ components:
         reason: {type: string}
         as: {$ref: "#/components/schemas/BookingKind"}
         transactionId: {type: string, description: "match, return: the payment"}
-        account: {type: string, description: "credit: the account, as the customer should have typed it"}
+        transactionIds: {type: array, maxItems: 2000, items: {type: string}, description: "match: the payments of a set, beside those of its breaks"}
+        charge: {type: string, description: "match: what the provider has kept. The rows must add up to the payments, less this"}
+        account: {type: string, description: "credit: the account, as the customer should have typed it; debit: the account"}
         reference: {type: string, description: "credit: the receipt; return: the provider's id of it"}
         suggested: {type: boolean, description: "match: takes the suggested matches of the break's day and rail, up to 200"}
         ruleLimit: {type: string, description: "charge, transfer: makes a rule for later rows up to this amount"}
@@ -4713,12 +4723,23 @@ components:
         amount: {$ref: "#/components/schemas/Amount"}
         descriptionText: {type: string}
         reference: {type: string}
+        set:
+          type: object
+          description: "the break's part in a match of several rows and payments. The first part has the payments and the charge"
+          required: [id, breaks, rows]
+          properties:
+            id: {type: string}
+            breaks: {type: integer}
+            rows: {type: array, items: {$ref: "#/components/schemas/MatchedRow"}}
+            payments: {type: array, items: {type: object, required: [transactionId, amount], properties: {transactionId: {type: string}, amount: {type: string}}}}
+            charge: {type: string}
         rule: {type: object, required: [descriptionText, limit], properties: {descriptionText: {type: string}, limit: {type: string}}}
         breakId: {type: string}
         actionId: {type: string}
         by: {type: string}
         at: {$ref: "#/components/schemas/Time"}
     BookingRule: {allOf: [{$ref: "#/components/schemas/Booking"}], required: [place, amount, rule, breakId, actionId, by, at]}
+    MatchedRow: {type: object, required: [id, key, day, amount], properties: {id: {type: string}, key: {type: string}, day: {type: string}, amount: {type: string}}}
     BreakItem:
       type: object
       required: [key, place, day, amount, currency, bookings]
@@ -4735,6 +4756,8 @@ components:
         descriptionText: {type: string}
         account: {type: string}
         reference: {type: string, description: "the row's own"}
+        openRows: {type: array, items: {$ref: "#/components/schemas/MatchedRow"}, description: "the rows of the break's payment that it does not explain"}
+        lacksRow: {type: boolean, description: "none of the payment's rows is its movement"}
         staleBooking: {type: string, description: "the break whose booking has become wrong, and must be reversed"}
         namedOriginal: {type: string, description: "the payment that the row of a return names, although the return is booked on another one"}
         bookings: {type: array, items: {$ref: "#/components/schemas/BookingKind"}}

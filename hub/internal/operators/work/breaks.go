@@ -21,6 +21,7 @@ func breaks(d Dependencies) source {
 var bookingLabels = map[contract.BookingKind]string{
 	contract.BookMatch:    "Match it to a payment",
 	contract.BookCredit:   "Credit it to an account",
+	contract.BookDebit:    "Debit it to an account",
 	contract.BookReturn:   "Book it as a return",
 	contract.BookCharge:   "Book it as a charge",
 	contract.BookTransfer: "Book it as an own transfer",
@@ -50,6 +51,11 @@ func breakItem(c ops.BreakCase) Item {
 		item.Facts.Place, c.Date, strings.ReplaceAll(item.Cause, "-", " "))
 	item.Summary = sentenceOf(kindBreaks, item, general)
 	item.favour("reverse-booking")
+	// The suggestion of a row may have the credit that undoes a second debit, which is no customer's money.
+	mayBeSuggested := b.Item != nil && (b.Kind == ops.BreakMissingInHub || len(b.Item.OpenRows) > 0)
+	if mayBeSuggested {
+		item.favour("book:suggested")
+	}
 	// Only a row is evidence of what the rail has moved. A missing one may be late or unmatched, and the money paid all the same.
 	if b.Kind == ops.BreakDifferentAmount {
 		item.favour("settle-difference")
@@ -81,7 +87,7 @@ func breakItem(c ops.BreakCase) Item {
 			return remedies(m, c), nil
 		}
 	}
-	if b.Item != nil && b.Kind == ops.BreakMissingInHub {
+	if mayBeSuggested {
 		body := Body{"ids": ids, "as": contract.BookMatch, "suggested": true}
 		item.propose(post("book:suggested", "Accept the suggested matches of its day", body, "/api/v1/breaks/book"))
 	}

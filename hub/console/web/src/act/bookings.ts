@@ -5,12 +5,15 @@ import { money } from '../format';
 import { t } from '../texts/index.svelte';
 import type { Act, Field, Values } from './acts';
 
-const flags: Record<string, string> = { transactionId: '--payment', account: '--account', reference: '--reference', ruleLimit: '--rule-limit', ruleText: '--rule-text' };
+const flags: Record<string, string> = { transactionId: '--payment', charge: '--charge', account: '--account', reference: '--reference', ruleLimit: '--rule-limit', ruleText: '--rule-text' };
 
 /** The bookings that fit every one of some breaks, the likeliest first. */
-export const bookingsFor = (cases: BreakCase[]): BookingKind[] => (cases[0].break.item?.bookings ?? [])
-  .filter(kind => cases.length === 1 || ['charge', 'transfer', 'write-off'].includes(kind))
-  .filter(kind => cases.every(c => !c.booked && c.state !== 'CLEARED' && c.break.item?.bookings.includes(kind)));
+export const bookingsFor = (cases: BreakCase[]): BookingKind[] => [...new Set(cases.flatMap(c => c.break.item?.bookings ?? []))]
+  .filter(kind => cases.length === 1 || ['match', 'charge', 'transfer', 'write-off'].includes(kind))
+  .filter(kind => cases.every(c => !c.booked && c.state !== 'CLEARED' && fits(c, kind)));
+
+/** In a match, the break of a missing row names its payment. */
+const fits = ({ break: b }: BreakCase, kind: BookingKind) => b.item?.bookings.includes(kind) || kind === 'match' && b.kind === 'missing-in-statement';
 
 export function subjectOf(cases: BreakCase[]): string {
   const { item, transactionId } = cases[0].break;
@@ -21,7 +24,11 @@ function fieldsOf(cases: BreakCase[], as: BookingKind): Field[] {
   const b = cases[0].break;
   const payment: Field = { name: 'transactionId', label: 'book.payment', kind: 'text', needed: true };
   const reference: Field = { name: 'reference', label: 'column.id', kind: 'text' };
-  if (as === 'match') return [payment];
+  if (as === 'match') return [
+    { ...payment, needed: false, hint: 'book.payments.hint' },
+    { name: 'charge', label: 'book.charge', kind: 'text', hint: 'book.charge.hint' },
+  ];
+  if (as === 'debit') return [{ name: 'account', label: 'accounts.account', kind: 'text', needed: true }];
   if (as === 'return') return [{ ...payment, initial: b.processInstanceKey && b.transactionId }, { ...reference, hint: 'book.return.hint' }];
   if (as === 'credit') return [
     { name: 'account', label: 'accounts.account', kind: 'text', hint: 'book.account.hint', needed: true },
@@ -34,12 +41,17 @@ function fieldsOf(cases: BreakCase[], as: BookingKind): Field[] {
   ];
 }
 
+function paymentsOf(typed: string): [string, string | string[]] {
+  const ids = typed.split(',').map(id => id.trim()).filter(Boolean);
+  return ids.length === 1 ? ['transactionId', ids[0]] : ['transactionIds', ids];
+}
+
 export function bookBreaks(cases: BreakCase[], as: BookingKind): Act {
   const ids = cases.map(c => c.id);
   const given = (v: Values) => Object.entries(v).filter(([name, value]) => value && (name !== 'ruleText' || v.ruleLimit));
   return {
     title: `breaks.${as}`, subject: subjectOf(cases), button: 'book', path: '/api/v1/breaks/book', fields: fieldsOf(cases, as), danger: as === 'write-off',
-    body: v => ({ ids, as, ...Object.fromEntries(given(v)) }),
+    body: v => ({ ids, as, ...Object.fromEntries(given(v).map(([name, value]) => (name === 'transactionId' ? paymentsOf(value) : [name, value]))) }),
     command: v => ['break', 'book', ...ids, '--as', as, ...given(v).flatMap(([name, value]) => [flags[name], value])],
   };
 }

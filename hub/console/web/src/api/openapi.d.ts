@@ -4220,6 +4220,18 @@ export interface components {
             date: string;
             statement?: components["schemas"]["Statement"];
         };
+        /** @description the rows above a table's header, the header, and the first and the last rows below it */
+        StatementTable: {
+            rows: {
+                line: number;
+                cells: string[];
+            }[];
+            headerLine: number;
+            /** @description those of the columns that are recognised, from 1 */
+            positions: {
+                [key: string]: number;
+            };
+        };
         Statement: {
             /** @description the CSV, xlsx, camt or MT940 file in base64, at most 32 MiB before encoding; without it, the statement is read from the rail */
             content?: string;
@@ -4483,14 +4495,18 @@ export interface components {
             }[];
         };
         /** @enum {string} */
-        BookingKind: "match" | "credit" | "return" | "charge" | "transfer" | "write-off" | "end-rule" | "reversal";
+        BookingKind: "match" | "credit" | "debit" | "return" | "charge" | "transfer" | "write-off" | "end-rule" | "reversal";
         BookingRequest: {
             ids: string[];
             reason: string;
             as: components["schemas"]["BookingKind"];
             /** @description match, return: the payment */
             transactionId?: string;
-            /** @description credit: the account, as the customer should have typed it */
+            /** @description match: the payments of a set, beside those of its breaks */
+            transactionIds?: string[];
+            /** @description match: what the provider has kept. The rows must add up to the payments, less this */
+            charge?: string;
+            /** @description credit: the account, as the customer should have typed it; debit: the account */
             account?: string;
             /** @description credit: the receipt; return: the provider's id of it */
             reference?: string;
@@ -4514,6 +4530,17 @@ export interface components {
             amount?: components["schemas"]["Amount"];
             descriptionText?: string;
             reference?: string;
+            /** @description the break's part in a match of several rows and payments. The first part has the payments and the charge */
+            set?: {
+                id: string;
+                breaks: number;
+                rows: components["schemas"]["MatchedRow"][];
+                payments?: {
+                    transactionId: string;
+                    amount: string;
+                }[];
+                charge?: string;
+            };
             rule?: {
                 descriptionText: string;
                 limit: string;
@@ -4524,6 +4551,12 @@ export interface components {
             at?: components["schemas"]["Time"];
         };
         BookingRule: WithRequired<components["schemas"]["Booking"], "place" | "amount" | "rule" | "breakId" | "actionId" | "by" | "at">;
+        MatchedRow: {
+            id: string;
+            key: string;
+            day: string;
+            amount: string;
+        };
         BreakItem: {
             /** @description the row's; absent if a row is missing */
             id?: string;
@@ -4542,6 +4575,10 @@ export interface components {
             account?: string;
             /** @description the row's own */
             reference?: string;
+            /** @description the rows of the break's payment that it does not explain */
+            openRows?: components["schemas"]["MatchedRow"][];
+            /** @description none of the payment's rows is its movement */
+            lacksRow?: boolean;
             /** @description the break whose booking has become wrong, and must be reversed */
             staleBooking?: string;
             /** @description the payment that the row of a return names, although the return is booked on another one */
@@ -6368,6 +6405,7 @@ export interface operations {
                 content: {
                     "application/json": {
                         problem?: string;
+                        table?: components["schemas"]["StatementTable"];
                         read?: {
                             line: number;
                             date?: string;

@@ -38,13 +38,31 @@ export interface Layout {
   /** The direction marks of money out and in, with commas between them. */
   out: string; in: string;
   dateOrder: Schemas['Statement']['dateOrder'] | '';
+  /** The template of the reference, and the beginnings of the first row below the table and of the ignored rows. */
+  reference: string; end: string; ignore: string[];
 }
 
-/** The beginning of a file that cannot be read as it is. */
+export const emptyLayout = (): Layout => ({
+  columns: {}, currency: '', rail: '', account: '', window: '', saveAs: '', replace: false, out: '', in: '', dateOrder: '',
+  reference: '', end: '', ignore: [],
+});
+
+/** Names each column by its heading, or by its position if that heading is empty or repeats. */
+export function columnsOf(table: Schemas['StatementTable'], headerLine: number, positions: Record<string, number>) {
+  const header = table.rows.find(row => row.line === headerLine)?.cells ?? [];
+  const nameOf = (position: number) => {
+    const heading = header[position - 1] ?? '';
+    const isUnique = header.filter(other => other.toLowerCase() === heading.toLowerCase()).length === 1;
+    return /[\p{L}\d]/u.test(heading) && isUnique ? heading : `#${position}`;
+  };
+  return Object.fromEntries(Object.entries(positions).map(([name, position]) => [name, nameOf(position)]));
+}
+
+/** The beginning of a file: its rows as they are read, and the cells of a table. */
 export type Sample = Result<'previewStatement'>;
 
-export const sample = async (tenantId: string, file: File) =>
-  post<Sample>('/api/v1/statements/preview', { tenantId, statement: { content: await base64(file) } });
+export const sample = async (tenantId: string, file: File, layout = emptyLayout()) =>
+  post<Sample>('/api/v1/statements/preview', { tenantId, statement: await statementOf(file, layout) });
 
 type Request = Schemas['ReconciliationRequest'];
 
@@ -57,15 +75,28 @@ async function send(request: Request, dryRun: boolean, key: string) {
   return started;
 }
 
-export async function start(tenantId: string, date: string, dryRun: boolean, file: File | undefined, layout: Layout, key: string) {
+async function statementOf(file: File, layout: Layout): Promise<Schemas['Statement']> {
   const { out, in: into, dateOrder, ...options } = layout;
   const marks = (text: string, direction: 'in' | 'out') => text.split(',').map(mark => [mark.trim(), direction] as const).filter(([mark]) => mark);
   const directions = Object.fromEntries([...marks(out, 'out'), ...marks(into, 'in')]);
   const columns = Object.fromEntries(Object.entries(layout.columns).filter(([, heading]) => heading));
-  const statement = file && {
+  return {
     ...options, columns, directions, dateOrder: dateOrder || undefined, knownAccountsOnly: true, name: file.name, content: await base64(file),
   };
-  return send({ tenantId, date, statement }, dryRun, key);
+}
+
+export async function start(tenantId: string, date: string, dryRun: boolean, file: File | undefined, layout: Layout, key: string) {
+  return send({ tenantId, date, statement: file && await statementOf(file, layout) }, dryRun, key);
+}
+
+/** Returns the result of a dry run, once that has ended. */
+export async function tryOut(tenantId: string, date: string, file: File, layout: Layout, key: string, signal: AbortSignal) {
+  let found = await start(tenantId, date, true, file, layout, key);
+  while (found.state === 'RUNNING') {
+    await new Promise(resolve => setTimeout(resolve, 300));
+    found = await run(found.id, signal);
+  }
+  return found;
 }
 
 export const hasFileOf = (id: string) => last?.run === id;

@@ -11,6 +11,7 @@
   import Badge from '../parts/Badge.svelte';
   import More from '../parts/More.svelte';
   import StatementHold from '../parts/StatementHold.svelte';
+  import StatementRows from '../parts/StatementRows.svelte';
   import Time from '../parts/Time.svelte';
   import { part, route, to } from '../route.svelte';
   import { named, t } from '../texts/index.svelte';
@@ -57,14 +58,7 @@
           {@const s = r.result.statement}
           <section class="card">
             <header><h2>{t('run.rows', { n: s.rows })}</h2><span class="soft small">{[named('format', s.format), ...s.places.map(place)].join(' · ')}</span></header>
-            <dl class="facts pad">
-              <dt>{t('rows.matched')}</dt><dd>{count(s.matched)}</dd>
-              {#if s.reported}<dt>{t('rows.reported')}</dt><dd>{count(s.reported)}</dd>{/if}
-              {#if s.carried}<dt>{t('rows.carried')}</dt><dd>{count(s.carried)}</dd>{/if}
-              {#each s.explained as e, i (i)}<dt>{named('rows', e.kind)}</dt><dd>{count(e.count)} <span class="soft">({money(e.amount, e.currency)})</span></dd>{/each}
-              {#if s.repeated}<dt>{t('rows.repeated')}</dt><dd>{count(s.repeated)}</dd>{/if}
-              {#each s.balances as b, i (i)}<dt class="wrap">{t('accounts.balance')} {b.account ?? ''}</dt><dd>{amount(b.opening, b.currency)} → {money(b.closing, b.currency)}</dd>{/each}
-            </dl>
+            <div class="pad"><StatementRows statement={s} /></div>
             {#if s.rows && !s.directed}<p class="remark soft">{t('rows.undirected')}</p>{/if}
             {#if r.result.uncovered}<p class="remark soft">{t('rows.uncovered', { n: r.result.uncovered })}</p>{/if}
           </section>

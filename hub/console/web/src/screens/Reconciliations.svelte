@@ -10,6 +10,8 @@
   import Badge from '../parts/Badge.svelte';
   import Empty from '../parts/Empty.svelte';
   import More from '../parts/More.svelte';
+  import StatementCells from '../parts/StatementCells.svelte';
+  import StatementPreview from '../parts/StatementPreview.svelte';
   import Time from '../parts/Time.svelte';
   import Trouble from '../parts/Trouble.svelte';
   import { rows } from '../rows';
@@ -18,8 +20,7 @@
 
   const list = load(s => api.runs(route.query.get('after') ?? '', s), () => false, 5000);
   const tenants = load(finance.tenants);
-  const columns = ['id', 'amount', 'debit', 'credit', 'direction', 'status', 'currency', 'fee', 'balance', 'description'] as const;
-  const layout = $state<api.Layout>({ columns: {}, currency: '', rail: '', account: '', window: '', saveAs: '', replace: false, out: '', in: '', dateOrder: '' });
+  let layout = $state(api.emptyLayout());
   let tenant = $state(route.query.get('tenant') ?? '');
   let date = $state(new Date(Date.now() - 86_400_000).toISOString().slice(0, 10));
   let files = $state<FileList>();
@@ -32,19 +33,19 @@
     const file = files?.[0], id = tenant.trim();
     sample = undefined;
     if (!file || !tenants.data?.some(x => x.id === id)) return;
-    api.sample(id, file).then(found => { if (file === files?.[0] && found.headings.length) show(found); }, thrown => { problem = problemOf(thrown); });
+    api.sample(id, file).then(found => { if (file === files?.[0]) sample = found; }, thrown => { problem = problemOf(thrown); });
   });
 
-  function show(found: api.Sample) {
-    sample = found;
-    for (const name of ['date', ...columns]) if (found.columns?.[name]) layout.columns[name] ||= found.columns[name];
+  function forgetLayout() {
+    const { currency, rail, account, window, replace } = layout;
+    layout = { ...api.emptyLayout(), currency, rail, account, window, replace };
   }
 
-  const columnOf = (heading: string) => Object.keys(layout.columns).find(name => layout.columns[name] === heading) ?? '';
-
-  function choose(heading: string, name: string) {
-    delete layout.columns[columnOf(heading)];
-    if (name) layout.columns[name] = heading;
+  /** A layout is saved by its headings, so it gets the recognised ones unless the user has chosen any. */
+  function nameLayout() {
+    const table = sample?.table;
+    if (!table) return;
+    if (!Object.keys(layout.columns).length) layout.columns = api.columnsOf(table, table.headerLine, table.positions);
     layout.saveAs ||= files?.[0].name ?? '';
   }
 
@@ -65,33 +66,27 @@
       <label><span>{t('run.tenant')}</span><input required list="tenants" bind:value={tenant} /></label>
       <datalist id="tenants">{#each tenants.data ?? [] as x (x.id)}<option value={x.id}></option>{/each}</datalist>
       <label><span>{t('run.date')}</span><input required type="date" bind:value={date} /></label>
-      <label><span>{t('run.file')}</span><input type="file" bind:files onchange={() => { layout.columns = {}; layout.saveAs = layout.out = layout.in = layout.dateOrder = ''; }} /></label>
+      <label><span>{t('run.file')}</span><input type="file" bind:files onchange={forgetLayout} /></label>
       <label class="row"><input type="checkbox" bind:checked={dryRun} />{t('run.dry')}</label>
       <button class="main" disabled={busy}>{t('run.start')}</button>
       {#if files?.length}
-        <details open={!!sample}><summary>{t('layout')}</summary>
-          <p class="soft small">{t(sample ? 'layout.ask' : 'layout.about')}</p>
-          {#if sample}
+        <details open={!!sample?.problem}><summary>{t('layout')}</summary>
+          <p class="soft small">{t(sample?.problem && sample.table ? 'layout.ask' : 'layout.about')}</p>
+          {#if sample?.table}
             {#if sample.columns?.direction}<p class="soft small">{t('layout.ask.marks')}</p>{/if}
-            <div class="scroll"><table aria-label={t('layout')}>
-              <thead><tr>{#each sample.headings as heading, i (i)}
-                <th>{#if heading}<label><span>{heading}</span><select value={columnOf(heading)} onchange={e => choose(heading, e.currentTarget.value)}>
-                  <option value="">–</option>
-                  {#each ['date', ...columns] as const as name (name)}<option value={name}>{t(`column.${name}`)}</option>{/each}
-                </select></label>{/if}</th>
-              {/each}</tr></thead>
-              <tbody>{#each sample.rows as cells, i (i)}<tr>{#each cells as cell, j (j)}<td>{cell}</td>{/each}</tr>{/each}</tbody>
-            </table></div>
+            <StatementCells table={sample.table} bind:layout changed={nameLayout} />
           {/if}
           <div class="fields">
-            {#each sample ? [] : columns as name (name)}<label><span>{t(`layout.column.${name}`)}</span><input bind:value={layout.columns[name]} /></label>{/each}
-            {#each ['out', 'in'] as const as name (name)}<label><span>{t(`layout.marks.${name}`)}</span><input bind:value={layout[name]} oninput={() => { if (sample) layout.saveAs ||= files?.[0].name ?? ''; }} /></label>{/each}
+            <label><span>{t('layout.reference')}</span><input bind:value={layout.reference} placeholder={'IMPS-{ref}-*'} oninput={nameLayout} /></label>
+            <label><span>{t('layout.end')}</span><input bind:value={layout.end} oninput={nameLayout} /></label>
+            {#each ['out', 'in'] as const as name (name)}<label><span>{t(`layout.marks.${name}`)}</span><input bind:value={layout[name]} oninput={nameLayout} /></label>{/each}
             <label><span>{t('layout.dateOrder')}</span><select bind:value={layout.dateOrder}>
               <option value="">{t('layout.dateOrder.any')}</option><option value="dmy">31/12/2026</option><option value="mdy">12/31/2026</option>
             </select></label>
             {#each ['currency', 'rail', 'account', 'window', 'saveAs'] as const as name (name)}<label><span>{t(`layout.${name}`)}</span><input bind:value={layout[name]} /></label>{/each}
           </div>
           <label class="row replace"><input type="checkbox" bind:checked={layout.replace} />{t('layout.replace')}</label>
+          {#key files[0]}<StatementPreview tenant={tenant.trim()} {date} file={files[0]} {layout} />{/key}
         </details>
       {/if}
     </form>

@@ -53,6 +53,7 @@ func (k *Kinds) Book() action.Kind[BookingOrder] {
 var bookingEffects = map[contract.BookingKind]string{
 	contract.BookMatch:    "no money moves: the row of %s is compared with the payment",
 	contract.BookCredit:   "%s is credited as an incoming payment, once for its receipt",
+	contract.BookDebit:    "the row of %s is debited to the account, as a payout that the rail has made already",
 	contract.BookReturn:   "%s is booked to the customer as a return of the payment",
 	contract.BookCharge:   "the journal books %s as the provider's charge",
 	contract.BookTransfer: "the journal books %s as a transfer of the tenant's own money",
@@ -77,6 +78,8 @@ func (k *Kinds) bookingEffect(ctx context.Context, a contract.OperatorAction) (a
 		err = k.addMatches(ctx, &e, a)
 	case contract.BookCredit:
 		err = k.addCredit(ctx, &e, first, sum)
+	case contract.BookDebit:
+		err = k.addDebit(ctx, &e, first, sum.Neg())
 	case contract.BookReturn:
 		err = k.addReturn(ctx, &e, first, sum)
 	default:
@@ -155,6 +158,8 @@ func (k *Kinds) book(ctx context.Context, a contract.OperatorAction, t contract.
 		err = k.passMatch(ctx, a, t)
 	case contract.BookCredit:
 		item, err = k.credit(auth.WithOperator(ctx, a.By), t)
+	case contract.BookDebit:
+		item, err = k.debit(ctx, a, t)
 	case contract.BookReturn:
 		a.Reference = b.Reference
 		a.Amount = &contract.Amount{Value: strings.TrimPrefix(b.Amount.Value, "-"), Currency: b.Amount.Currency}
@@ -202,7 +207,7 @@ func (k *Kinds) recheck(ctx context.Context, a contract.OperatorAction, t contra
 		}
 	}
 	problem, err := k.Reconciler.CheckBooking(ctx, t.Tenant, *t.Booking)
-	if problem != "" || err != nil || t.Booking.Kind != contract.BookCredit {
+	if problem != "" || err != nil || !needsAccount(t.Booking.Kind) {
 		return problem, err
 	}
 	return reconcile.NewCredit(k.Reconciler, t).Check(ctx)

@@ -15,6 +15,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/operators/action/payments"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/journal"
 )
 
 // RowBooking says what the rows behind some breaks are.
@@ -26,21 +27,28 @@ type RowBooking struct {
 	Reference     string               `json:"reference"`
 	RuleLimit     string               `json:"ruleLimit"`
 	RuleText      string               `json:"ruleText"`
+	// TransactionIDs and Charge are for a match that adds up. Charge is what the provider has kept of the payments.
+	TransactionIDs []string `json:"transactionIds"`
+	Charge         string   `json:"charge"`
 	// Suggested takes all matches that the reconciliation suggests for the day and the rail of the one break.
 	Suggested bool `json:"suggested"`
 }
 
 func (b *RowBooking) validate() error {
-	texts := []string{b.TransactionID, b.Account, b.Reference, b.RuleText}
+	texts := append([]string{b.TransactionID, b.Account, b.Reference, b.RuleText, b.Charge}, b.TransactionIDs...)
 	switch {
 	case bookingEffects[b.As] == "":
-		return action.Invalid("as is %q: must be match, credit, return, charge, transfer or write-off", action.Short(string(b.As)))
+		return action.Invalid("as is %q: must be match, credit, debit, return, charge, transfer or write-off", action.Short(string(b.As)))
 	case slices.ContainsFunc(texts, func(text string) bool { return !action.Printable(text, 128) }):
-		return action.Invalid("transactionId, account, reference and ruleText must be printable text of at most 128 bytes")
-	case b.As.NamesPayment() && len(b.IDs) > 1:
+		return action.Invalid("transactionId, account, reference, charge and ruleText must be printable text of at most 128 bytes")
+	case b.As != contract.BookMatch && (b.Charge != "" || len(b.TransactionIDs) > 0):
+		return action.Invalid("only a match has transactionIds or a charge")
+	case len(b.TransactionIDs) > reconcile.MaxSetPayments:
+		return action.Invalid("a match has at most %d payments", reconcile.MaxSetPayments)
+	case b.As.NamesPayment() && b.As != contract.BookMatch && len(b.IDs) > 1:
 		return action.Invalid("a %s is for one break", b.As)
-	case (b.As == contract.BookCredit) != (b.Account != ""):
-		return action.Invalid("a credit needs an account, and no other booking has one")
+	case needsAccount(b.As) != (b.Account != ""):
+		return action.Invalid("a credit or a debit needs an account, and no other booking has one")
 	case b.TransactionID != "" && b.As != contract.BookMatch && b.As != contract.BookReturn:
 		return action.Invalid("only a match or a return has a transactionId")
 	case b.Reference != "" && b.As != contract.BookCredit && b.As != contract.BookReturn:
@@ -53,10 +61,17 @@ func (b *RowBooking) validate() error {
 	return nil
 }
 
+func needsAccount(kind contract.BookingKind) bool {
+	return kind == contract.BookCredit || kind == contract.BookDebit
+}
+
 // bookingInputs names what only the operator knows: the account of a credit, or the payment that a row belongs to.
 func (k *Kinds) bookingInputs(ctx context.Context, r BookingOrder) ([]string, error) {
-	if r.Rows == nil || r.Rows.Suggested || !r.Rows.As.NamesPayment() && r.Rows.As != contract.BookCredit {
+	if r.Rows == nil || !r.Rows.As.NamesPayment() {
 		return nil, nil
+	}
+	if r.Rows.Suggested {
+		return k.suggestionInputs(ctx, r.Rows)
 	}
 	cases, err := k.bookable(ctx, r.Rows)
 	if err != nil {
@@ -64,9 +79,9 @@ func (k *Kinds) bookingInputs(ctx context.Context, r BookingOrder) ([]string, er
 	}
 	returnsKnownPayment := r.Rows.As == contract.BookReturn && cases[0].Break.InstanceKey != 0
 	switch {
-	case r.Rows.As == contract.BookCredit && r.Rows.Account == "":
+	case needsAccount(r.Rows.As) && r.Rows.Account == "":
 		return []string{"account"}, nil
-	case r.Rows.As != contract.BookCredit && r.Rows.TransactionID == "" && !returnsKnownPayment:
+	case !needsAccount(r.Rows.As) && r.Rows.TransactionID == "" && !returnsKnownPayment:
 		return []string{"transactionId"}, nil
 	}
 	return nil, nil
@@ -107,8 +122,14 @@ func (k *Kinds) planRows(ctx context.Context, r *RowBooking) (plan action.Plan, 
 	if err := r.validate(); err != nil {
 		return plan, err
 	}
-	cases, err := k.bookable(ctx, r)
+	cases, err := k.selected(ctx, r.Selection)
 	if err != nil {
+		return plan, err
+	}
+	if r.isSet(cases) {
+		return k.planSet(ctx, r, cases)
+	}
+	if cases, err = k.bookable(ctx, r); err != nil {
 		return plan, err
 	}
 	plan = action.Plan{Reason: r.Reason, Approval: true, Details: contract.ActionDetails{Reference: r.Reference}}
@@ -146,6 +167,15 @@ func (k *Kinds) checkBookable(ctx context.Context, c ops.BreakCase, kind contrac
 	if problem := whyNotBookable(c, kind); problem != "" || kind.NamesPayment() {
 		return problem, nil
 	}
+	all, err := ops.NewBookings(k.Store).List(ctx, c.Tenant)
+	if err != nil {
+		return "", err
+	}
+	for _, b := range all { // A row gets a new break once it is related to a payment, and its dismissed one can still be booked.
+		if b.Row != "" && b.Row == c.Break.Item.Row && b.Category() != "" && b.At > c.OpenedAt {
+			return "its row was booked since, under the break " + b.Break, nil
+		}
+	}
 	return k.Payments.WhyOutdated(ctx, c)
 }
 
@@ -174,8 +204,11 @@ func (k *Kinds) addTarget(ctx context.Context, p *action.Plan, body *RowBooking,
 	}
 	target := contract.ActionTarget{Tenant: c.Tenant, Break: c.ID, Message: c.Break.InboxKey, Account: body.Account, Booking: b}
 	switch {
-	case body.As == contract.BookCredit:
+	case needsAccount(body.As):
 		b.Reference = cmp.Or(body.Reference, item.Receipt)
+		if body.As == contract.BookDebit {
+			b.Reference = journal.TransactionID(c.Tenant, "debit-row", item.Row)
+		}
 		problem, err := reconcile.NewCredit(k.Reconciler, target).Check(ctx)
 		if err != nil {
 			return err

@@ -18,6 +18,9 @@ func (k *Kinds) planReversal(ctx context.Context, r Selection) (plan action.Plan
 	if err := k.checkFormat(ctx); err != nil {
 		return plan, err
 	}
+	if cases, err = k.withWholeSets(ctx, cases); err != nil {
+		return plan, err
+	}
 	plan = action.Plan{Reason: r.Reason, Approval: true}
 	for _, c := range cases {
 		reversal, problem, err := reconcile.PlanReversal(ctx, k.Reconciler, c.Tenant, c.ID)

@@ -22,48 +22,78 @@ func (k *Kinds) planSuggested(ctx context.Context, r *RowBooking) (plan action.P
 	if err := r.validate(); err != nil {
 		return plan, err
 	}
-	if r.As != contract.BookMatch || r.TransactionID != "" {
-		return plan, action.Invalid("suggested is only for a match without a transactionId")
+	if r.As != contract.BookMatch || r.TransactionID != "" || len(r.TransactionIDs) > 0 || len(r.IDs) > 1 {
+		return plan, action.Invalid("suggested is only for a match of one break, without a transactionId")
 	}
 	cases, err := k.bookable(ctx, r)
 	if err != nil {
 		return plan, err
 	}
-	suggestions, err := reconcile.Suggestions(ctx, k.Store, cases[0], maxBreaks)
+	var singles []contract.ActionTarget
+	if r.Charge == "" {
+		if singles, err = k.suggestedRows(ctx, cases[0]); err != nil {
+			return plan, err
+		}
+	}
+	isOwn := func(t contract.ActionTarget) bool { return t.Break == cases[0].ID }
+	limit := maxBreaks
+	if slices.ContainsFunc(singles, isOwn) {
+		limit -= len(singles)
+	}
+	sets, err := k.suggestedSets(ctx, cases[0], r.Charge, limit)
 	if err != nil {
 		return plan, err
 	}
-	if len(suggestions) == 0 {
+	singles = singles[:min(len(singles), maxBreaks-len(sets))]
+	if plan = planOfMatches(r, slices.Concat(singles, sets)); !slices.ContainsFunc(plan.Targets, isOwn) {
 		return plan, action.Conflict("name the row's payment", "no match is suggested for the break %s", cases[0].ID)
 	}
-	plan = action.Plan{Reason: r.Reason, Approval: true, Details: contract.ActionDetails{Decision: contract.DecideDone}}
-	var sum money.Amount
+	if len(singles) > 0 {
+		plan.Details.Decision = contract.DecideDone
+	}
+	return plan, nil
+}
+
+// suggestedRows returns the targets of the rows that each resemble one payment, or one submission.
+func (k *Kinds) suggestedRows(ctx context.Context, of ops.BreakCase) (targets []contract.ActionTarget, _ error) {
+	suggestions, err := reconcile.Suggestions(ctx, k.Store, of, maxBreaks)
 	for _, s := range suggestions {
 		item := s.Break.Item
-		amount, _ := money.ParseSigned(item.Amount, item.Currency) // A run has written it.
-		sum.Currency, sum.Minor = amount.Currency, sum.Minor+amount.Minor
 		target := contract.ActionTarget{Tenant: s.Tenant, Break: s.ID, Message: s.Break.InboxKey, Booking: &contract.Booking{
-			Kind: contract.BookMatch, Row: item.Row, Key: item.Key, Place: item.Place, Day: item.Day, Amount: payment.Wire(amount),
-			Text: item.Text, Reference: s.To, Reversals: item.Reversals,
+			Kind: contract.BookMatch, Row: item.Row, Key: item.Key, Place: item.Place, Day: item.Day,
+			Amount: contract.Amount{Value: item.Amount, Currency: item.Currency}, Text: item.Text, Reference: s.To, Reversals: item.Reversals,
 		}}
 		if s.Instance != 0 {
 			target.TransactionID, target.Instance = s.To, s.Instance
 		}
-		plan.Targets = append(plan.Targets, target)
+		targets = append(targets, target)
 	}
-	plan.Details.Amount = new(payment.Wire(sum))
-	return plan, nil
+	return targets, err
+}
+
+func planOfMatches(r *RowBooking, targets []contract.ActionTarget) action.Plan {
+	var sum money.Amount
+	for _, t := range targets {
+		amount, _ := money.ParseSigned(t.Booking.Amount.Value, t.Booking.Amount.Currency) // A run has written it.
+		sum.Currency, sum.Minor = amount.Currency, sum.Minor+amount.Minor
+	}
+	return action.Plan{Reason: r.Reason, Approval: true, Targets: targets, Details: contract.ActionDetails{Amount: new(payment.Wire(sum))}}
 }
 
 // addMatches tells the approver what matches do to the payouts of submissions.
 func (k *Kinds) addMatches(ctx context.Context, e *action.Effect, a contract.OperatorAction) error {
 	const freesRow = "counts as credited back: it ends as ABORTED, and its row can be paid again"
 	if a.Decision == contract.DecideDone {
-		*e = action.Describe("each row (%d) is matched to the payouts that it resembles. A submitted payout with such a debit counts as paid, "+
-			"and a rejected one with such a credit "+freesRow, len(a.Targets))
-		return nil
+		singles := slices.DeleteFunc(slices.Clone(a.Targets), func(t contract.ActionTarget) bool { return t.Booking.Set != nil })
+		*e = action.Describe("each row (%d) is matched to the payments that it resembles. A submitted payout with such a debit counts as paid, "+
+			"and a rejected one with such a credit "+freesRow, len(singles))
+		return k.addSets(ctx, e, a)
 	}
 	first := a.Targets[0]
+	if first.Booking.Set != nil {
+		*e = action.Effect{}
+		return k.addSets(ctx, e, a)
+	}
 	member, err := k.matchedMember(ctx, first)
 	if member != nil && member.Member.Debit.Booked && !strings.HasPrefix(first.Booking.Amount.Value, "-") {
 		*e = action.Describe("if the row has the amount of the rejected payout, that payout " + freesRow)
@@ -110,7 +140,7 @@ func (k *Kinds) matchedMember(ctx context.Context, t contract.ActionTarget) (*pa
 // passMatch gives a match, or its reversal, to the payouts of a submission.
 func (k *Kinds) passMatch(ctx context.Context, a contract.OperatorAction, t contract.ActionTarget) (err error) {
 	queue := k.Submissions.Find(payment.Place{Tenant: t.Tenant, Rail: placeOf(t).Rail})
-	if queue == nil {
+	if queue == nil || t.Booking.Set != nil {
 		return nil
 	}
 	m := submission.Match{ID: t.Break, To: t.Booking.Reference}

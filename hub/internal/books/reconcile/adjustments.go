@@ -13,20 +13,21 @@ import (
 	"github.com/payhub/payhub/internal/payment/lineage"
 )
 
-// neverCame has what later payments have moved to the positions of rails, or from them. No statement has a row for those payments. They
-// change what the row of their original must have instead.
-type neverCame struct {
-	// amounts are the minor units that have gone to the position, by the key of the original. rowless has those of the returns of money that
-	// never moved, and of the payments that have taken such a return back.
-	amounts, rowless map[string]int64
+// adjustments index the later payments that have moved money to the positions of rails, or from them. No statement has a row for those.
+// They change what the row of their original must have, which [lineage.Lineage.Moved] computes.
+type adjustments struct {
+	// lineages are those of the originals, by key.
+	lineages map[string]*lineage.Lineage
+	// rebooked has the minor units that undoing a return, and booking it again, have given to the position, by its first booking.
+	rebooked map[string]int64
 	// originals has the key of the original for each of the later payments, and ofDay for those of the run's day.
 	originals map[string]string
 	ofDay     []string
 }
 
-// loadNeverCame reads the tenant's corrections at a position, its returns without a row, and its undone returns.
-func (r *run) loadNeverCame(ctx context.Context) error {
-	r.neverCame = neverCame{amounts: map[string]int64{}, rowless: map[string]int64{}, originals: map[string]string{}}
+// loadAdjustments reads the tenant's corrections at a position, its returns without a row, and its undone returns.
+func (r *run) loadAdjustments(ctx context.Context) error {
+	r.adjustments = adjustments{lineages: map[string]*lineage.Lineage{}, rebooked: map[string]int64{}, originals: map[string]string{}}
 	rails, err := r.railsEverUsed(ctx)
 	if err != nil {
 		return err
@@ -63,30 +64,39 @@ func (r *run) railsEverUsed(ctx context.Context) ([]string, error) {
 }
 
 func (r *run) addAdjustment(ctx context.Context, p *model.Payment) error {
-	n := &r.neverCame
-	first, err := r.adjustedBy(ctx, p)
-	if first == nil || err != nil {
+	a := &r.adjustments
+	original, err := r.adjustedBy(ctx, p)
+	if original == nil || err != nil || a.originals[p.Terms.TransactionID] != "" {
 		return err
 	}
-	sums, key := n.amounts, first.Terms.TransactionID
-	if model.HasNoRow(first.Terms) && (p.Terms.ReturnOf != "" || model.RailLeg(first).Side == model.Debit) {
-		// It counts as if it had met the position in place of the rail.
-		sums, key = n.rowless, first.Terms.ReturnOf
-		n.add(sums, key, &model.Payment{Terms: first.Terms, Legs: model.Relinked(first.Terms, r.tenant, model.Relink{}).Legs})
+	key := original.Terms.TransactionID
+	switch isReturn := p.Terms.ReturnOf != ""; {
+	case model.HasNoRow(original.Terms) && (isReturn || model.RailLeg(original).Side == model.Debit):
+		// Such a return adjusts the payment that it undoes.
+		a.originals[key], key = original.Terms.ReturnOf, original.Terms.ReturnOf
+		original, err = r.findOwn(ctx, key)
+	case isReturn:
+		a.rebooked[key] += lineage.ToPosition(p)
 	}
-	n.add(sums, key, p)
+	a.originals[p.Terms.TransactionID] = key
 	if r.day.has(time.UnixMilli(p.History.AcceptedAt)) {
-		n.ofDay = append(n.ofDay, key)
+		a.ofDay = append(a.ofDay, key)
 	}
-	return nil
+	if original != nil && a.lineages[key] == nil {
+		a.lineages[key], err = r.payments.Lineage(ctx, original)
+	}
+	return err
 }
 
-// add counts a payment for its original, once.
-func (n neverCame) add(sums map[string]int64, original string, p *model.Payment) {
-	if id := p.Terms.TransactionID; n.originals[id] == "" {
-		n.originals[id] = original
-		sums[original] += lineage.ToPosition(p)
+// findOwn returns the tenant's payment with an id; nil if the store no longer has it.
+func (r *run) findOwn(ctx context.Context, id string) (*model.Payment, error) {
+	named, err := r.payments.AllNamed(ctx, id)
+	for _, p := range named {
+		if p.Terms.TransactionID == id && p.Terms.Owner() == r.tenant {
+			return p, err
+		}
 	}
+	return nil, err
 }
 
 // adjustedBy returns the payment whose money a correction has moved, or the first booking of a return. It is nil if the store no longer
@@ -97,12 +107,10 @@ func (r *run) adjustedBy(ctx context.Context, p *model.Payment) (*model.Payment,
 		earlier = func(p *model.Payment) string { return p.Terms.Relink.Booking }
 	}
 	for id := earlier(p); id != ""; id = earlier(p) {
-		named, err := r.payments.AllNamed(ctx, id)
-		i := slices.IndexFunc(named, func(o *model.Payment) bool { return o.Terms.TransactionID == id && o.Terms.Owner() == r.tenant })
-		if i < 0 {
+		var err error
+		if p, err = r.findOwn(ctx, id); p == nil || err != nil {
 			return nil, err
 		}
-		p = named[i]
 	}
 	return p, nil
 }
@@ -110,9 +118,9 @@ func (r *run) adjustedBy(ctx context.Context, p *model.Payment) (*model.Payment,
 // compareWrittenOff compares each payment again, whatever its day, that is both written off and corrected, or that was
 // adjusted on this day.
 func (r *run) compareWrittenOff(ctx context.Context) error {
-	keys := slices.Clone(r.neverCame.ofDay)
-	for key, minor := range r.neverCame.amounts {
-		if minor != 0 && r.bookings.amounts[key] != 0 {
+	keys := slices.Clone(r.adjustments.ofDay)
+	for key := range r.adjustments.lineages {
+		if r.bookings.amounts[key] != 0 {
 			keys = append(keys, key)
 		}
 	}
@@ -124,26 +132,31 @@ func (r *run) compareWrittenOff(ctx context.Context) error {
 }
 
 // apply changes what a statement must have of a payment. The open items of the payment and of its adjustments then cancel.
-func (n neverCame) apply(p *payment) {
-	if original := n.originals[p.ID]; original != "" {
+func (a adjustments) apply(p *payment) {
+	if original := a.originals[p.ID]; original != "" {
 		p.Transit.Undoes = original
 	}
-	less := func(toPosition int64) int64 {
-		if p.Transit.Incoming {
-			return p.Transferred.Minor - toPosition
-		}
-		return p.Transferred.Minor + toPosition
+	l := a.lineages[p.Key]
+	if l == nil {
+		return
 	}
-	minor := n.amounts[p.Key]
-	rowless, hasRowless := n.rowless[p.Key]
-	if minor == 0 && rowless != 0 && less(rowless) == 0 { // It keeps its amount, because a bank may have debited that and credited it back.
+	sign := int64(1) // What the position gets adds to a payout, and lessens a deposit.
+	if p.Transit.Incoming {
+		sign = -1
+	}
+	moved := l.Moved()
+	if moved.Currency == "" { // It books a return, or has failed since.
+		toPosition := l.AtPosition() + a.rebooked[p.Key]
+		if toPosition == 0 {
+			return
+		}
+		moved.Minor = p.Transferred.Minor + sign*toPosition
+	} else if moved.Minor == 0 && l.AtPosition() == 0 { // It keeps its amount, because a bank may have debited that and credited it back.
 		p.Transit.Void = true
 		return
 	}
-	if minor += rowless; minor != 0 || hasRowless {
-		p.Transferred.Minor = less(minor)
-		p.Transit.Void, p.Transit.NeverCame = p.Transferred.Minor == 0, minor
-	}
+	p.Transit.Void, p.Transit.NeverCame = moved.Minor == 0, sign*(moved.Minor-p.Transferred.Minor)
+	p.Transferred.Minor = moved.Minor
 }
 
 // storedPayments implements [Payments] on the operations store.
@@ -155,4 +168,9 @@ type storedPayments struct {
 // AllNamed implements [Payments].
 func (s storedPayments) AllNamed(ctx context.Context, name string) ([]*model.Payment, error) {
 	return ops.AllPaymentsNamed(ctx, s.store, name)
+}
+
+// Lineage implements [Payments].
+func (s storedPayments) Lineage(ctx context.Context, p *model.Payment) (*lineage.Lineage, error) {
+	return ops.LineageOf(ctx, s.store, p)
 }

@@ -1,0 +1,58 @@
+<script lang="ts">
+  // A dry run of a file with its layout: the first rows as they are read, how many match, and whether the balances agree.
+  import { onDestroy } from 'svelte';
+  import { once } from '../act/once';
+  import { type Problem, problemOf } from '../api/problem';
+  import * as api from '../api/reconciliations';
+  import { count, money } from '../format';
+  import { t } from '../texts/index.svelte';
+  import StatementRows from './StatementRows.svelte';
+  import Trouble from './Trouble.svelte';
+
+  let { tenant, date, file, layout }: { tenant: string; date: string; file: File; layout: api.Layout } = $props();
+  const leaving = new AbortController();
+  const inputs = $derived(JSON.stringify([tenant, date, layout]));
+  let last = $state.raw<{ inputs: string; sample?: api.Sample; run?: api.Run; problem?: Problem }>();
+  const shown = $derived(last?.inputs === inputs ? last : undefined);
+  let busy = $state(false);
+  onDestroy(() => leaving.abort());
+
+  async function preview() {
+    const tried = inputs;
+    busy = true;
+    try {
+      const [sample, run] = await Promise.all([api.sample(tenant, file, layout), api.tryOut(tenant, date, file, layout, once(), leaving.signal)]);
+      last = { inputs: tried, sample, run };
+    } catch (thrown) { last = { inputs: tried, problem: problemOf(thrown) }; }
+    busy = false;
+  }
+
+  function verdictOn({ breaksByKind, statement }: NonNullable<api.Run['result']>) {
+    if (breaksByKind['wrong-total'] || breaksByKind['balance-gap']) return 'differ';
+    return statement?.balances.length ? 'agree' : 'none';
+  }
+</script>
+
+<div class="preview">
+  <button type="button" disabled={busy} onclick={preview}>{t('layout.preview')}</button>
+  {#if shown?.problem}<Trouble problem={shown.problem} />{/if}
+  {#if shown?.run?.error}<p class="bad wrap" role="alert">{shown.run.error}</p>{/if}
+  {#if shown?.run?.result?.statement}
+    {@const s = shown.run.result.statement}
+    <p role="status"><strong>{t('layout.matches', { matched: count(s.matched), rows: count(s.rows) })}</strong> {t(`layout.balances.${verdictOn(shown.run.result)}`)}</p>
+    <StatementRows statement={s} />
+  {/if}
+  {#if shown?.sample?.read}
+    <div class="scroll"><table aria-label={t('layout.preview')}>
+      <thead><tr><th>{t('layout.line')}</th><th>{t('column.date')}</th><th>{t('column.id')}</th><th class="end">{t('column.amount')}</th></tr></thead>
+      <tbody>{#each shown.sample.read as row, i (i)}
+        <tr><td>{row.line}</td><td>{row.date}</td><td class="wrap">{row.references?.join(' · ')}</td><td class="end">{money(row.amount, row.currency)}</td></tr>
+      {/each}</tbody>
+    </table></div>
+  {/if}
+</div>
+
+<style>
+  .preview { display: grid; grid-template-columns: minmax(0, 1fr); gap: .6rem; margin-top: .6rem; }
+  button { justify-self: start; }
+</style>
