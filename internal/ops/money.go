@@ -89,19 +89,16 @@ type moneyStep struct {
 	committed, counted int64
 }
 
-// ReadMoney returns the money of the context's tenants in the period 1h, 24h, 7d or 30d up to now. Its steps are those of the volumes.
+// ReadMoney returns the money of the context's tenants up to now. Its periods and steps are those of the volumes.
 func ReadMoney(ctx context.Context, s *Store, period string, now time.Time) (MoneyFlow, error) {
-	first, step, n, err := stepsOfPeriod(period, now)
-	if err != nil {
-		return MoneyFlow{}, err
-	}
 	// Whether a step is complete is known only for all tenants together, and a tenant's view lacks the payments that pay it only a fee.
 	unlimited := context.WithValue(ctx, tenantsKey{}, nil)
-	steps, err := readMoneySteps(unlimited, s, first, step, n)
+	flow, steps, err := moneyStepsOf(unlimited, s, period, now)
 	if err != nil {
 		return MoneyFlow{}, err
 	}
-	flow := MoneyFlow{From: first * 60_000, Step: step * 60_000, Unknown: []int64{}, Currencies: []CurrencyFlow{}}
+	flow.Unknown, flow.Currencies = []int64{}, []CurrencyFlow{}
+	n := int64(len(steps))
 	total, sums, budget := volumeSums{}, make([]volumeSums, n), int64(mostRecounted)
 	for i := n - 1; i >= 0; i-- {
 		at := &steps[i]
@@ -129,6 +126,19 @@ func ReadMoney(ctx context.Context, s *Store, period string, now time.Time) (Mon
 		flow.Currencies = append(flow.Currencies, CurrencyFlow{currency, in, out})
 	}
 	return flow, nil
+}
+
+// moneyStepsOf returns the steps of a period, and a MoneyFlow that has only their start and length.
+func moneyStepsOf(ctx context.Context, s *Store, period string, now time.Time) (MoneyFlow, []moneyStep, error) {
+	if period == shortPeriod {
+		return shortMoneySteps(ctx, s, now)
+	}
+	first, step, n, err := stepsOfPeriod(period, now)
+	if err != nil {
+		return MoneyFlow{}, nil, err
+	}
+	steps, err := readMoneySteps(ctx, s, first, step, n)
+	return MoneyFlow{From: first * 60_000, Step: step * 60_000}, steps, err
 }
 
 // readMoneySteps reads the sums and both counts in one statement, so that they are of the same moment.

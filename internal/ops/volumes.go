@@ -83,8 +83,11 @@ var volumePeriods = map[string]struct{ step, points int64 }{"1h": {5, 12}, "24h"
 // longestVolumePeriod is how long volumes are kept at least.
 const longestVolumePeriod = 30 * 24 * time.Hour
 
-// Volumes returns the volumes of the period 1h, 24h, 7d or 30d up to now. Steps begin at multiples of their length in UTC.
+// Volumes returns the volumes of the period 5m, 1h, 24h, 7d or 30d up to now. Steps begin at multiples of their length in UTC.
 func (s *Store) Volumes(ctx context.Context, period string, now time.Time) (Volumes, error) {
+	if period == shortPeriod {
+		return shortVolumes(ctx, s, now)
+	}
 	first, step, n, err := stepsOfPeriod(period, now)
 	if err != nil {
 		return Volumes{}, err
@@ -108,7 +111,7 @@ func (s *Store) Volumes(ctx context.Context, period string, now time.Time) (Volu
 func stepsOfPeriod(period string, now time.Time) (first, step, n int64, err error) {
 	p, ok := volumePeriods[period]
 	if !ok {
-		return 0, 0, 0, fmt.Errorf("%w: the period is 1h, 24h, 7d or 30d, not %q", ErrFilter, period)
+		return 0, 0, 0, fmt.Errorf("%w: the period is 5m, 1h, 24h, 7d or 30d, not %q", ErrFilter, period)
 	}
 	return (minuteOf(now.UnixMilli())/p.step - p.points + 1) * p.step, p.step, p.points, nil
 }

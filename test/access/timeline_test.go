@@ -1,6 +1,7 @@
 package access
 
 import (
+	"fmt"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -45,7 +46,7 @@ func TestATimelineShowsEachUserTheirOwnSide(t *testing.T) {
 		created := green("POST /v1/payments", orderToBlue("10"), "Idempotency-Key", "paid", "traceparent", traceParent)
 		id := h.want(http.StatusCreated, created).field("id")
 
-		own := h.show("green-operator", id, "Webhook payment.committed delivered ["+greenWebhook, "FAILED START", "zqcreator")
+		own := h.show("green-operator", id, "Webhook payment.committed: delivered ["+greenWebhook, "FAILED START", "zqcreator")
 		t.Log(own)
 		request := regexp.MustCompile(`req_\w+`).FindString(own)
 		h.show("green-operator", request, "payment "+id+": COMMITTED")
@@ -77,8 +78,49 @@ func TestATimelineShowsEachUserTheirOwnSide(t *testing.T) {
 			return found != nil
 		})
 		h.show("green-operator", found[1], "correction of ", "cashback taken back")
+		h.show("green-operator", id, "Refund of its money, as another payment: COMMITTED")
 	})
 }
+
+func TestAnAccountsHistoryAndTheLastMinutesAreEachTenantsOwn(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		h := startWith(t, newProvider(t), "--hub.tenants", "[greenbank, bluebank, redbank]")
+		green := h.keyOf("greenbank", "green")
+		var id string
+		for _, amount := range []string{"1", "2"} {
+			id = h.want(http.StatusCreated, green("POST /v1/payments", orderToBlue(amount), "Idempotency-Key", amount)).field("id")
+			h.show("green-operator", id, "Paid: ")
+		}
+		entries := "GET /api/v1/ledgers/greenbank/accounts/green-1/entries?order=desc&limit=1&from="
+		today := time.Now().UTC()
+		newest := h.want(http.StatusOK, h.as("green-operator", entries+today.Format(time.DateOnly), "")).body
+		if want := `"payment":{"transactionId":"` + id + `","kind":"transfer","payeeName":"Ben Blue"}`; !strings.Contains(newest, want) {
+			t.Errorf("the newest entry lacks %s: %s", want, newest)
+		}
+		tomorrow := entries + today.AddDate(0, 0, 1).Format(time.DateOnly)
+		if later := h.want(http.StatusOK, h.as("green-operator", tomorrow, "")).body; !strings.Contains(later, `"items":[]`) {
+			t.Errorf("tomorrow has entries: %s", later)
+		}
+		h.want(http.StatusBadRequest, h.as("green-operator", entries+"yesterday", ""))
+
+		for _, user := range []string{"operator", "green-operator", "blue-operator", "red-operator"} {
+			var totals [2]string
+			for i, period := range []string{"1h", "5m"} {
+				volumes := h.want(http.StatusOK, h.as(user, "GET /api/v1/overview?period="+period, "")).body
+				money := h.want(http.StatusOK, h.as(user, "GET /api/v1/money?period="+period, "")).body
+				totals[i] = fmt.Sprint(volumeTotal.FindStringSubmatch(volumes)[1], moneyTotal.FindAllString(money, -1))
+			}
+			if totals[0] != totals[1] || strings.Contains(totals[1], "3.00") == (user == "red-operator") {
+				t.Errorf("%s gets %s for an hour, and %s for five minutes", user, totals[0], totals[1])
+			}
+		}
+	})
+}
+
+var (
+	volumeTotal = regexp.MustCompile(`"total":\{"at":\d+,(.*?),"points"`)
+	moneyTotal  = regexp.MustCompile(`"total":"[^"]*"`)
+)
 
 // tracedHook waits for a worker.
 const tracedHook = `<definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL" xmlns:z="http://camunda.org/schema/zeebe/1.0"
@@ -99,7 +141,7 @@ func TestATimelineSaysWhatAPaymentWaitsFor(t *testing.T) {
 		due := time.Now().AddDate(0, 0, 20).UTC()
 		order := strings.Replace(orderToBlue("1"), "{", `{"executeAt":"`+due.Format(time.RFC3339)+`",`, 1)
 		scheduled := h.want(http.StatusCreated, green("POST /v1/payments", order, "Idempotency-Key", "later")).field("id")
-		t.Log(h.show("green-operator", scheduled, "waits for the scheduled date, until "+due.Format(time.DateOnly)))
+		t.Log(h.show("green-operator", scheduled, "Waits for its scheduled date", "until: "+due.Format(time.DateOnly)))
 
 		created := green("POST /v1/payments", orderToBlue("2"), "Idempotency-Key", "now", "traceparent", traceParent)
 		id := h.want(http.StatusCreated, created).field("id")
@@ -116,6 +158,6 @@ func TestATimelineSaysWhatAPaymentWaitsFor(t *testing.T) {
 		key := regexp.MustCompile(`"jobKey":"(\d+)"`).FindStringSubmatch(job.body)[1]
 		thrown := `{"errorCode":"InvalidInput","errorMessage":"name is missing"}`
 		h.want(http.StatusNoContent, h.as("hub", "POST /v2/jobs/"+key+"/error", thrown))
-		t.Log(h.show("green-operator", id, "ABORTED (HOOK_FAILED)", `Screen: interrupted: "InvalidInput: name is missing"`))
+		t.Log(h.show("green-operator", id, "(HOOK_FAILED)", "Screen: failed or interrupted", `"InvalidInput: name is missing"`))
 	})
 }

@@ -40,7 +40,7 @@ export function clerk() {
     }
     await s.page.locator('.djs-shape').first().waitFor();
     assert.deepEqual(await jargon(s.page), []);
-    assert.match((await s.page.locator('main h2').allInnerTexts()).join(), /^Details,.*Funds,.*,Flow$/);
+    assert.match((await s.page.locator('main h2').allInnerTexts()).join(), /^What it waits for,Details,.*Funds,.*,Flow$/);
     await s.done();
   });
 

@@ -106,12 +106,14 @@ export function demo() {
     await work.filter({ hasText: /operator asks for an approval.*acacia-wages\.csv/s }).waitFor();
     assert.equal(await work.filter({ hasText: '2,074.25 USD' }).count(), 1);
     await page.getByRole('group', { name: 'Float' }).getByText('38,759.00 USD').waitFor();
+    await page.getByRole('img', { name: /paid/i }).locator('rect:not([height="0"])').nth(2).waitFor({ state: 'attached' });
     await fits(page, 'demo');
 
     await finish(page, 'Make a payment', () => makePayment(page, hub));
     await resendDelivery(page);
     await finish(page, 'Approve the payroll', async () => {
       await page.getByRole('row', { name: 'Sipho' }).getByText('No account has this number').waitFor();
+      await page.getByText(/Once this is approved.*: 2,074\.25 USD in all/).waitFor();
       await act(page, 'Approve', 'the wrong number will fail');
       await page.getByText('1,688.75 of 2,074.25 USD').waitFor();
     });
@@ -133,6 +135,14 @@ export function demo() {
       await fits(page, 'demo-decide');
       await confirm(page, 'the bank confirms it');
       await page.keyboard.press('Escape');
+      await page.getByText('240.00 USD was paid out through kilima-bank').waitFor();
+      await page.getByRole('region', { name: 'Timeline' }).getByText('Payout at kilima-bank: recorded as succeeded').waitFor();
+      await fits(page, 'demo-decided');
+      await visit(page, '/accounts/greenbank/green-5');
+      await page.getByRole('table', { name: 'History' }).getByRole('row').nth(1).getByRole('link', { name: 'To Rift Haulage' }).waitFor();
+      await fits(page, 'demo-account');
+      await page.getByLabel(/^Before/).fill('2020-01-01');
+      await page.getByText('in that period').waitFor();
     });
     await finish(page, 'Book a break', async () => {
       await button(page, 'Book').click();

@@ -147,7 +147,7 @@ export function payroll() {
     await waiting.waitFor();
     await fits(grace, 'batches');
     await waiting.click();
-    await grace.getByText('currently 6.23 USD + 3.13 USD').waitFor();
+    await grace.getByText('will be paid: 9.36 USD in all').waitFor();
     await fits(grace, 'preview');
     await act(grace, 'Approve', 'checked');
 
@@ -158,7 +158,7 @@ export function payroll() {
     await act(ada, 'Pay', 'a mistyped number', 'Pending approval');
     await visit(grace, '/actions?state=WAITING');
     await grace.getByRole('row', { name: 'a mistyped number' }).getByRole('link').click();
-    await grace.getByText('currently 3.12 USD').waitFor();
+    await grace.getByText('will be paid: 3.12 USD in all').waitFor();
     await grace.getByRole('row', { name: /Sipho Dlamini 27713803912/ }).waitFor();
     await grace.getByText('Changed: the file had 27719999999').waitFor();
     await fits(grace, 'batch-approval');

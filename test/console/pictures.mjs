@@ -91,7 +91,7 @@ if (all) {
     decisions: ['/decisions', 'Evaluated'], decision: [`/decisions/${evaluation.decisionDefinitionKey}?evaluation=${evaluation.decisionEvaluationInstanceKey}`, 'Hit policy'],
     batches: ['/batches', 'wages-may.csv'], batch: [`/batches/${wages}`, 'Failed rows'], tasks: ['/tasks', 'Review large payment'], task: [`/tasks/${task.userTaskKey}`, 'Comment'],
     reconciliations: ['/reconciliations', 'greenbank'], reconciliation: [`/reconciliations/${run.id}`, 'Totals'], search: ['/search?q=27710101999', '15.00'],
-    breaks: ['/breaks', 'Rail simrail'], break: [`/breaks/${mismatch}`, 'in touch'], days: ['/days', date], accounts: ['/accounts', 'green-1'], account: ['/accounts/greenbank/green-1', 'View payment'],
+    breaks: ['/breaks', 'Rail simrail'], break: [`/breaks/${mismatch}`, 'in touch'], days: ['/days', date], accounts: ['/accounts', 'green-1'], account: ['/accounts/greenbank/green-1', 'Counterparty'],
     day: [`/days/greenbank/${date}`, 'Closing position', { click: 'Journal for' }], sign: [`/days/greenbank/${date}`, 'Closing position', { click: 'Sign' }],
     workers: ['/workers', 'payhub.payment.deliver'], actions: ['/actions', 'goods returned'], action: [`/actions/${action.id}`, 'goods returned'], cluster: ['/cluster', 'Zeebe API'],
     returned: [`/payments/${bounced}`, 'RT26001'], suspense: ['/suspense', 'Baraka'],

@@ -18,6 +18,7 @@ const cases = [
   ['doubts OUTCOME_UNKNOWN', '240.00', {}, decisions],
   ['doubts DECISION_CONTRADICTED', '240.00', payout, 'decide:done'],
   ['doubts POSTING_REJECTED', '240.00', { ...parties, place: 'bluebank', operation: 'credit', report: 'the account is closed' }, 'decide:retry'],
+  ['doubts BLOCKED', '240.00', { ...parties, variant: 'late-refund' }, ''],
   ['doubts FLOW_STOPPED', '240.00', parties, '!retry decide:retry'],
   ...['PAID_TWICE', 'JOURNAL_UNREADABLE', 'POSSIBLE_DUPLICATE', 'BLOCKED'].map(cause => [`doubts ${cause}`, '240.00', parties, '']),
   ['exceptions orphaned', '10.50', { payerName: '254700000111', message: 'transfer-fulfilled, switch' }, 'settle:attach settle:dismiss'],
@@ -52,6 +53,7 @@ const cases = [
   ['railsPaused operator', '', { place: 'kilima-bank', by: 'ada', reason: 'maintenance' }, 'resume-rail'],
   ['railsPaused itself', '', { place: 'kilima-bank', reason: 'the password is wrong' }, 'resume-rail'],
   ['floatsLow', '120.00', { place: 'kilima-bank' }, ''],
+  ['floatsLow waiting', '900.00', { place: 'kilima-bank', rows: 3 }, ''],
   ['submissions', '2074.25', { place: 'kilima-bank', rows: 5 }, '!upload-response decide-submission:received decide-submission:resend decide-submission:done decide-submission:rejected'],
   ['files', '2074.25', { place: 'kilima-bank', rows: 5 }, '!download decide-submission:rejected'],
   ['files unreachable', '2074.25', { place: 'kilima-bank', rows: 5 }, 'decide-submission:rejected'],
@@ -78,13 +80,6 @@ function linesOf(root) {
 }
 
 export function texts() {
-  test('the command line’s copy of the texts is the console’s', () => {
-    const read = path => readFileSync(file('../../hub/' + path), 'utf8');
-    const catalogue = ['en', 'corrections'].map(name => read(`console/web/src/texts/${name}.ts`)).join('\n');
-    const texts = [...catalogue.matchAll(/^ {2}'((?:does|moves|risk|warning|operation|legs\.role)\.[^']+|effect\.movements)': '(.*)',$/gm)];
-    assert.deepEqual(JSON.parse(read('internal/cli/actiontext/words.json')), Object.fromEntries(texts.map(([, key, text]) => [key, text])));
-  });
-
   test('the texts of every kind of item and action are those of texts.txt', async () => {
     const actions = JSON.parse(readFileSync(file('texts.actions.json'), 'utf8'));
     const route = async c => {

@@ -211,7 +211,7 @@ func TestAResponseInTheInboxHasNoPersonalData(t *testing.T) {
 			p.t.Errorf("the message is %s", message)
 		}
 		expectText(p.t, message, "Verification of Payee")
-		p.expectAt("/api/v1/work/items", "Verification of Payee at acme", p.payments[0])
+		p.expectAt("/api/v1/work/items", "acme has not confirmed the name of each payee", p.payments[0])
 		p.expectAt(regexp.MustCompile(`/api/v1/rails/[\w/]+`).FindString(message), "OBI has left NL30MOCK")
 	})
 }

@@ -75,6 +75,28 @@ func (h history) checkDay(day int64) {
 	if got := h.postings(day); len(want) == 0 || !slices.Equal(got, want) {
 		h.t.Errorf("day %d has %d postings, want %d", day, len(got), len(want))
 	}
+	if slices.Reverse(want); !slices.Equal(h.newestFirst(day), want) {
+		h.t.Errorf("the account's history of day %d is not its %d postings, newest first", day, len(want))
+	}
+}
+
+// newestFirst reads a day of the account's history in several pages.
+func (h history) newestFirst(day int64) (references []ams.Reference) {
+	h.t.Helper()
+	request := ledger.HistoryRequest{NewestFirst: true, From: time.UnixMilli(day * dayMillis), To: time.UnixMilli((day + 1) * dayMillis)}
+	request.Account, request.Limit = "a", 400
+	for {
+		page, isRead := h.books.History(h.t.Context(), request).Value()
+		if !isRead {
+			h.t.Fatal("the history cannot be read")
+		}
+		for _, line := range page.Lines {
+			references, request.After = append(references, line.Reference), line.Sequence
+		}
+		if !page.More {
+			return references
+		}
+	}
 }
 
 func (h history) postings(day int64) (references []ams.Reference) {

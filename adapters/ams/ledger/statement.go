@@ -16,32 +16,14 @@ const (
 
 // Statement lists a page of an account's entries, the institution's own accounts included.
 func (l *Ledger) Statement(ctx context.Context, request ams.StatementRequest) ams.Outcome[ams.Statement] {
-	limit := request.Limit
-	switch {
-	case limit == 0:
-		limit = usualLines
-	case limit < 0 || limit > mostLines || request.After < 0:
-		return ams.Rejected[ams.Statement](ams.CodeInvalidRequest, "statement: limit %d after %d (at most %d lines, after a line number)", request.Limit, request.After, mostLines)
-	}
-	a, err := l.readAccount(ctx, request.Account)
-	if err != nil {
-		return ams.NotSent[ams.Statement](err)
-	}
-	if a == nil {
-		return ams.Rejected[ams.Statement](ams.CodeAccountNotFound, "there is no account %q", request.Account)
-	}
-	lines, err := l.lines(ctx, a, request.After, limit+1)
-	if err != nil {
-		return ams.NotSent[ams.Statement](err)
-	}
-	page := ams.Statement{Account: a.id, Lines: lines, More: len(lines) > limit}
-	if page.More {
-		page.Lines = lines[:limit]
-	}
-	return ams.Done(page)
+	return l.History(ctx, HistoryRequest{StatementRequest: request})
 }
 
-func (l *Ledger) lines(ctx context.Context, a *account, after int64, limit int) ([]ams.Line, error) {
+func (l *Ledger) lines(ctx context.Context, a *account, b lineBounds, newestFirst bool, limit int) ([]ams.Line, error) {
+	order := "e.operation"
+	if newestFirst {
+		order += " DESC"
+	}
 	return collect(ctx, l.reads, func(rows *sql.Rows) (ams.Line, error) {
 		line := ams.Line{Amount: money.Amount{Currency: a.currency()}, Balance: money.Amount{Currency: a.currency()}}
 		var at int64
@@ -49,7 +31,8 @@ func (l *Ledger) lines(ctx context.Context, a *account, after int64, limit int) 
 		line.At = fromMillis(at)
 		return line, err
 	}, `SELECT o.seq, o.at, `+shownAs+`, e.amount, e.balance FROM entries e JOIN operations o ON o.seq = e.operation
-		WHERE e.account = ? AND e.operation > ? ORDER BY e.operation LIMIT ?`, a.id, after, limit)
+		WHERE e.account = ? AND e.operation > ? AND e.operation < ? AND o.at >= ? AND o.at < ? ORDER BY `+order+` LIMIT ?`,
+		a.id, b.after, b.before, b.from, b.to, limit)
 }
 
 // collect runs a query and scans each row.

@@ -77,6 +77,7 @@ func rootCommand(a *kit.App) *cobra.Command {
 	addCommands(root, a)
 	groupCommands(root)
 	addFlagSynonyms(root)
+	addCompletions(root, a)
 	splitHelp(root)
 	return root
 }

@@ -133,6 +133,25 @@ func TestAnEmptyResultWarnsOfAnUnknownTenant(t *testing.T) {
 	}
 }
 
+func TestCompletionOffersStatesAndTenants(t *testing.T) {
+	tenants := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		fmt.Fprint(w, `{"items":[{"id":"greenbank"},{"id":"bluebank"}]}`)
+	}))
+	defer http.DefaultClient.CloseIdleConnections()
+	defer tenants.Close()
+	for line, want := range map[string]string{
+		"payment list --state":      "RECEIVED RESERVED COMMITTED ABORTED IN_DOUBT :4",
+		"batch list --state":        "HELD IN_PROGRESS COMPLETED CANCELLED :4",
+		"payment list --any-tenant": "greenbank bluebank :4",
+		"account list --tenant":     "greenbank bluebank :4",
+	} {
+		r := payhub(nil, append(shellWords("__complete --http-address "+tenants.URL+" "+line), "")...)
+		if got := strings.Join(strings.Fields(r.out), " "); got != want {
+			t.Errorf("%s: got %q, want %q", line, got, want)
+		}
+	}
+}
+
 func TestTheEverydayHelpFitsOneScreen(t *testing.T) {
 	help := payhub(nil, "--help").out
 	if lines := strings.Count(help, "\n"); lines > 23 {

@@ -115,6 +115,11 @@ func TestAPayoutStandsOnceItsReturnIsTakenBack(t *testing.T) {
 		"with another":      {returned.correct(1, "bob", 100), 100},
 	} {
 		expect(t, name+": the returned amount", payment.Returned(c.after.at(0).Standing()).Minor, c.back)
+		var paidOut int64
+		for _, part := range c.after.at(0).Whereabouts().PaidOut {
+			paidOut += part.Amount.Minor
+		}
+		expect(t, name+": what the rail has paid out", paidOut, 100-c.back)
 	}
 	drawnOn := returned.correct(1, "bob", 30)
 	if _, problem := drawnOn.at(1).PlanUndo("3", drawnOn.at(0).Payment); !strings.HasSuffix(problem, "undo those first (2)") {

@@ -13,6 +13,8 @@ type Whereabouts struct {
 	// Held are the credits that still have some of it, in this payment and in its corrections. Owed are its receivables.
 	Held []Part `json:"held"`
 	Owed []Part `json:"owed"`
+	// PaidOut is what rails have paid to parties outside the hub, less what they have returned.
+	PaidOut []Part `json:"paidOut,omitempty"`
 	// Linked are the payments that have drawn on it, or on one of those, and that are not void.
 	Linked []Link `json:"linked"`
 	// Grant is the named grant under which the flow of the payment StartedBy has started this one.
@@ -29,6 +31,8 @@ type Part struct {
 	// Account is the holder's or the debtor's. It is empty for a receivable without a debtor.
 	Account string       `json:"account,omitempty"`
 	Amount  money.Amount `json:"amount"`
+	// Rail is set for money that was paid out.
+	Rail string `json:"rail,omitempty"`
 }
 
 // Link is a payment that has drawn on another one.
@@ -68,6 +72,7 @@ func (w *Whereabouts) AddGranted(started *Lineage) {
 
 func (w *Whereabouts) follow(l *Lineage) {
 	w.addParts(l)
+	w.addPaidOut(l)
 	for _, d := range l.Select(Draw.Counts) {
 		switch {
 		case d.Lineage == nil:
@@ -121,6 +126,25 @@ func (w *Whereabouts) addParts(l *Lineage) {
 		default:
 			w.Held = append(w.Held, part)
 		}
+	}
+}
+
+func (w *Whereabouts) addPaidOut(l *Lineage) {
+	p := l.Payment
+	payout := payment.Returnable(p)
+	if !l.stands() || payout == nil || payout.Kind != payment.Payout || p.Terms.PaidOut != "" || p.Terms.Unbooks() {
+		return // The last two only book what a rail has done for another payment.
+	}
+	leg := p.Leg(payout.Leg)
+	left := leg.Amount
+	for _, r := range l.Shown().Returns {
+		if r.State == payment.ReturnBooked && r.Operation == payout.Reference { // The return of a second copy leaves this one paid.
+			left.Minor -= r.Amount.Minor
+		}
+	}
+	if left.IsPositive() {
+		rail := p.PlaceOf(payout).Rail
+		w.PaidOut = append(w.PaidOut, Part{TransactionID: l.ID(), Leg: leg.ID, Role: leg.Role, Tenant: leg.Tenant, Amount: left, Rail: rail})
 	}
 }
 

@@ -38,6 +38,14 @@ function millionths(text: string): bigint {
 /** The largest of some decimal texts, and at least 0. */
 export const largest = (texts: string[]): string => texts.reduce((a, b) => (millionths(b) > millionths(a) ? b : a), '0');
 
+/** The sum of some amounts, with one part for each currency. */
+export function sumOf(amounts: { amount: string; currency: string }[]): string {
+  return [...Map.groupBy(amounts, a => a.currency)].map(([currency, parts]) => {
+    const digits = String(parts.reduce((sum, a) => sum + millionths(a.amount), 0n)).padStart(7, '0');
+    return money(`${digits.slice(0, -6)}.${digits.slice(-6)}`, currency);
+  }).join(' + ');
+}
+
 /** The size of a bar for an amount, where top has the size full. Only nothing has the size 0. */
 export function share(text: string, top: string, full: number): number {
   const value = millionths(text);
@@ -46,7 +54,8 @@ export function share(text: string, top: string, full: number): number {
 
 /** The start of a chart's step. */
 export const stepTime = (at: number | string, step: number): string =>
-  new Date(at).toLocaleString(language(), step > 3_600_000 ? { month: 'short', day: 'numeric' } : { hour: '2-digit', minute: '2-digit', hourCycle: 'h23' });
+  new Date(at).toLocaleString(language(), step > 3_600_000 ? { month: 'short', day: 'numeric' } :
+    { hour: '2-digit', minute: '2-digit', second: step < 60_000 ? '2-digit' : undefined, hourCycle: 'h23' });
 
 /** A whole number with groups of digits. */
 export function count(n: number): string {

@@ -8,6 +8,7 @@ import (
 	"text/tabwriter"
 
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/operators/words"
 )
 
 // Effect returns the lines of a preview or an approval in the console's form: what happens, a table of what moves, and each risk.
@@ -37,7 +38,7 @@ func (e explanation) operation() string {
 		return ""
 	}
 	for word := range strings.SplitSeq(cmp.Or(string(e.action.Operation), e.Attempts[0]), ":") {
-		if words()["operation."+word] != "" {
+		if words.Text("operation."+word) != "" {
 			return word
 		}
 	}
@@ -77,13 +78,13 @@ func (e explanation) text(part string) string {
 		amounts = append(amounts, amountText(directed(m).Amount))
 	}
 	values := map[string]string{
-		"{amount}": strings.Join(amounts, " + "), "{account}": e.target().Account,
-		"{operation}": strings.ToLower(words()["operation."+e.operation()]),
+		"amount": strings.Join(amounts, " + "), "account": e.target().Account,
+		"operation": strings.ToLower(words.Text("operation." + e.operation())),
 	}
 	if len(e.Movements) > 0 {
-		values["{to}"] = cmp.Or(e.Movements[0].To.Holder, e.Movements[0].To.Account)
+		values["to"] = cmp.Or(e.Movements[0].To.Holder, e.Movements[0].To.Account)
 	}
-	return firstComplete(keys, values)
+	return words.FirstComplete(keys, values)
 }
 
 // outcome is empty if the action is bound to fail, because only the hub's sentence has the cause.
@@ -99,7 +100,7 @@ func (e explanation) movements() []string {
 	if len(e.Movements) == 0 {
 		return nil
 	}
-	caption := cmp.Or(e.text("moves"), words()["effect.movements"])
+	caption := cmp.Or(e.text("moves"), words.Text("effect.movements"))
 	if operation := e.operation(); operation == "release" || operation == "reverse" { // The movement is the payment's, and not its own.
 		caption = "Payment"
 	}
@@ -129,7 +130,7 @@ func directed(m contract.EffectMovement) contract.EffectMovement {
 func party(p contract.EffectParty) string {
 	var role string
 	if p.Account == "" || p.Role == "suspense" {
-		role = cmp.Or(words()["legs.role."+p.Role], p.Role)
+		role = cmp.Or(words.Text("legs.role."+p.Role), p.Role)
 	}
 	return oneLine(cmp.Or(joinPresent(p.Holder, role, p.Account, cmp.Or(p.Rail, p.Tenant)), "-"))
 }
@@ -139,7 +140,7 @@ func (e explanation) risks() (lines []string) {
 		lines = append(lines, "risk: "+risk)
 	}
 	for _, w := range e.Warnings {
-		text := cmp.Or(words()["warning."+w.Code], w.Code)
+		text := cmp.Or(words.Text("warning."+w.Code), w.Code)
 		if facts := joinPresent(key(int64(w.Count)), amountText(w.Amount), w.Reference, w.TransactionID); facts != "" {
 			text += " (" + facts + ")"
 		}

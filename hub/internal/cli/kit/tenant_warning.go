@@ -1,6 +1,7 @@
 package kit
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"net/http"
@@ -38,19 +39,24 @@ func (a *App) WarnOfUnknownTenant(c *cobra.Command) {
 
 // unknownTenant reports false if it cannot tell, and for a tenant that was removed from the settings but still has payments.
 func (a *App) unknownTenant(c *cobra.Command, name string) (known []string, isUnknown bool) {
-	var tenants, payments ops.List[struct{ ID string }]
-	read := func(path string, into any) bool {
-		return a.CallHTTP(c.Context(), CommandName(c), HTTPCall{Method: http.MethodGet, Path: path}, into) == nil
-	}
-	if !read("/api/v1/tenants", &tenants) {
-		return nil, false
-	}
-	for _, t := range tenants.Items {
-		known = append(known, t.ID)
-	}
+	known = a.Tenants(c.Context(), CommandName(c))
 	if len(known) == 0 || slices.Contains(known, name) {
 		return known, false
 	}
-	hasPayments := read("/api/v1/transfers?limit=1&anyTenant="+url.QueryEscape(name), &payments) && len(payments.Items) > 0
+	var payments ops.List[struct{}]
+	call := HTTPCall{Method: http.MethodGet, Path: "/api/v1/transfers?limit=1&anyTenant=" + url.QueryEscape(name)}
+	hasPayments := a.CallHTTP(c.Context(), CommandName(c), call, &payments) == nil && len(payments.Items) > 0
 	return known, !hasPayments
+}
+
+// Tenants returns the tenants that the user may read, or none if the hub does not list them.
+func (a *App) Tenants(ctx context.Context, command string) (ids []string) {
+	var tenants ops.List[struct{ ID string }]
+	if a.CallHTTP(ctx, command, HTTPCall{Method: http.MethodGet, Path: "/api/v1/tenants"}, &tenants) != nil {
+		return nil
+	}
+	for _, t := range tenants.Items {
+		ids = append(ids, t.ID)
+	}
+	return ids
 }

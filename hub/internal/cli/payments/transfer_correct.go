@@ -108,6 +108,9 @@ func printWhereabouts(w io.Writer, found lineage.Whereabouts) {
 	for _, p := range found.Owed {
 		parts = append(parts, []string{p.Account, "", p.Amount.String(), p.TransactionID, p.Leg})
 	}
+	for _, p := range found.PaidOut {
+		fmt.Fprintf(w, "%s was paid out through %s by payment %s\n", p.Amount, p.Rail, p.TransactionID)
+	}
 	if len(parts) == 0 {
 		fmt.Fprintln(w, "no account has or owes money of this payment")
 	} else {

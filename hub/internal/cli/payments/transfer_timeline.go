@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/payhub/payhub/hub/internal/cli/kit"
 	"github.com/payhub/payhub/hub/internal/operators/backoffice"
@@ -78,10 +79,14 @@ func originalText(d ops.TransferDetails) string {
 func printTimeline(w io.Writer, t backoffice.Timeline) {
 	var rows [][]string
 	for _, e := range t.Entries {
-		rows = append(rows, []string{kit.TimeText(e.At), string(e.Kind), entryText(e)})
+		if e.Kind != timeline.Wait {
+			amount := strings.TrimSpace(e.Amount.Value + " " + e.Amount.Currency)
+			rows = append(rows, []string{kit.TimeText(e.At), string(e.Kind), amount, entryText(e)})
+		}
 	}
 	if len(rows) > 0 {
-		kit.Table(w, []string{"TIME", "KIND", "WHAT HAPPENED"}, rows)
+		fmt.Fprintln(w)
+		kit.Table(w, []string{"TIME", "KIND", "AMOUNT", "WHAT HAPPENED"}, rows)
 	}
 	if t.Incomplete {
 		fmt.Fprintln(w, "a part of the timeline could not be read")
@@ -93,15 +98,40 @@ func printTimeline(w io.Writer, t backoffice.Timeline) {
 	if len(rows) > 0 {
 		kit.Table(w, []string{"FAILED START", "PAYMENT", "CODE", "REASON"}, rows)
 	}
+	for _, e := range t.Entries {
+		if e.Kind == timeline.Wait {
+			printWait(w, e)
+		}
+	}
+}
+
+func printWait(w io.Writer, e timeline.Entry) {
+	until := e.Until
+	e.Until = 0
+	fmt.Fprintf(w, "\nnow:   %s\nsince: %s\n", entryText(e), kit.TimeText(e.At))
+	if until != 0 {
+		fmt.Fprintf(w, "until: %s\n", kit.TimeText(until))
+	}
+	if e.Next != "" {
+		fmt.Fprintf(w, "next:  %s\n", e.Next)
+	}
 }
 
 func entryText(e timeline.Entry) string {
 	text := e.Text
-	if e.Times > 1 {
+	if e.Code != "" {
+		text += " (" + e.Code + ")"
+	}
+	if e.Took != 0 {
+		text += " after " + (time.Duration(e.Took) * time.Millisecond).Round(time.Second).String()
+	}
+	if e.Times > 1 && e.Kind == timeline.Delivery {
+		text += fmt.Sprintf(" (%d attempts)", e.Times)
+	} else if e.Times > 1 {
 		text += fmt.Sprintf(", %d times", e.Times)
 	}
 	if e.Until != 0 {
-		text += ", until " + kit.TimeText(e.Until)
+		text += ", next attempt at " + kit.TimeText(e.Until)
 	}
 	if e.By != "" {
 		text += ", by " + e.By

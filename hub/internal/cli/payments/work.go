@@ -16,6 +16,7 @@ import (
 
 	"github.com/payhub/payhub/hub/internal/cli/kit"
 	"github.com/payhub/payhub/hub/internal/operators/backoffice"
+	"github.com/payhub/payhub/hub/internal/operators/words"
 )
 
 // WorkCommand builds `payhub work`.
@@ -70,7 +71,8 @@ func printWork(w io.Writer, list backoffice.WorkList) {
 		for _, amount := range item.Amounts {
 			amounts = append(amounts, amount.Value+" "+amount.Currency)
 		}
-		rows = append(rows, []string{item.ID, item.Tenant, kit.TimeText(item.Since), strings.Join(amounts, ", "), offerNames(item), item.Summary})
+		since := kit.TimeText(item.Since)
+		rows = append(rows, []string{item.ID, item.Tenant, since, strings.Join(amounts, ", "), offerNames(item), itemText(item)})
 	}
 	kit.Table(w, []string{"ITEM", "TENANT", "SINCE", "AMOUNT", "OFFERS", "WHAT HAPPENED"}, rows)
 	if len(list.Unreadable) > 0 {
@@ -80,6 +82,23 @@ func printWork(w io.Writer, list backoffice.WorkList) {
 		fmt.Fprintf(w, "more: --after %s\n", list.Next)
 	}
 }
+
+// itemText adds to the summary what the console shows below it.
+func itemText(item backoffice.WorkItem) string {
+	text, f := item.Summary, item.Facts
+	if parties := words.FirstComplete(partyTexts, map[string]string{"payer": f.Payer, "payee": f.Payee}); parties != "" {
+		text += " " + parties + "."
+	}
+	if said := cmp.Or(f.Report, f.Reason); said != "" {
+		text += fmt.Sprintf(" %q", said)
+	}
+	if item.About.TransactionID != "" {
+		text += " [" + item.About.TransactionID + "]"
+	}
+	return text
+}
+
+var partyTexts = []string{"item.parties", "item.parties.from", "item.parties.to"}
 
 func offerNames(item backoffice.WorkItem) string {
 	var names []string

@@ -1,6 +1,7 @@
 package executor
 
 import (
+	"cmp"
 	"context"
 	"math"
 	"time"
@@ -21,17 +22,41 @@ const sealingTime = 15 * time.Minute
 // expiresAt returns when work that has waited since a time is given up unsent, in ms since the epoch. The time in which a ledger
 // was stopped does not count.
 func expiresAt(ctx context.Context, d *delivery, since int64, queued bool) int64 {
-	p := d.payment
+	if d.stop.reason != "" {
+		return never
+	}
+	traits := func() rail.Capabilities { return d.placeAt(d.payment.Leg(payment.PayeeLeg).Place).traits(ctx) }
+	return expiryOf(d.payment, since, d.stop.liftedAt, queued, traits)
+}
+
+// ExpiresAt returns when work that has waited since a time is given up unsent, unless a queue or a stopped ledger postpones that.
+// can is what the payee's rail has declared, or the zero value for an account system.
+func ExpiresAt(p *payment.Payment, since int64, can rail.Capabilities) int64 {
+	can.MaxPending = cmp.Or(can.MaxPending, defaultMaxPending)
+	if !goesInBulk(p, p.Leg(payment.PayeeLeg).Rail, can) {
+		can.Submissions = nil
+	}
+	return expiryOf(p, since, 0, false, func() rail.Capabilities { return can })
+}
+
+// InDoubtAt returns when an operation that may have been sent puts its payment in doubt, if it has no outcome by then.
+func InDoubtAt(p *payment.Payment, o *payment.Operation, can rail.Capabilities) int64 {
+	limit := p.Terms.Timeout()
+	if o.State == payment.Pending {
+		limit = cmp.Or(can.MaxPending, defaultMaxPending)
+	}
+	return max(o.Since, o.ExpectedBy) + limit.Milliseconds()
+}
+
+func expiryOf(p *payment.Payment, since, resumedAt int64, queued bool, payeeTraits func() rail.Capabilities) int64 {
 	limit := p.Terms.Timeout()
 	waitsLong := canWait(p, since)
-	since = max(since, d.stop.liftedAt)
+	since = max(since, resumedAt)
 	switch {
-	case d.stop.reason != "":
-		return never
 	case p.Terms.ExpiresAt != 0:
 		return p.Terms.ExpiresAt
 	case waitsLong:
-		traits := d.placeAt(p.Leg(payment.PayeeLeg).Place).traits(ctx)
+		traits := payeeTraits()
 		limit = traits.MaxPending
 		if rules := traits.Submissions; rules != nil {
 			return rules.Calendar.Deadline(time.UnixMilli(since), limit).Add(sealingTime).UnixMilli()

@@ -27,7 +27,7 @@ paths:
       tags: [lists]
       summary: "Get an overview"
       parameters:
-        - {name: period, in: query, schema: {type: string, enum: [1h, 24h, 7d, 30d], default: 24h}, description: "the period of volumes, in steps of 5 minutes, 1 hour, 6 hours or 1 day (UTC)"}
+        - {name: period, in: query, schema: {type: string, enum: [5m, 1h, 24h, 7d, 30d], default: 24h}, description: "the period of volumes, in steps of 5 seconds, 5 minutes, 1 hour, 6 hours or 1 day (UTC); 5m is rejected if it has over 5,000 payments"}
         - {name: tenant, in: query, schema: {type: string}, description: "count only what belongs to this tenant"}
       responses:
         "200":
@@ -74,7 +74,7 @@ paths:
       tags: [lists]
       summary: "Get money in and money out, for each currency"
       parameters:
-        - {name: period, in: query, schema: {type: string, enum: [1h, 24h, 7d, 30d], default: 24h}, description: "in steps of 5 minutes, 1 hour, 6 hours or 1 day (UTC)"}
+        - {name: period, in: query, schema: {type: string, enum: [5m, 1h, 24h, 7d, 30d], default: 24h}, description: "in steps of 5 seconds, 5 minutes, 1 hour, 6 hours or 1 day (UTC); 5m is rejected if it has over 5,000 payments"}
         - {name: tenant, in: query, schema: {type: string}, description: "count only this tenant's accounts"}
       responses:
         "200":
@@ -1433,10 +1433,13 @@ paths:
       operationId: listEntries
       tags: [lists]
       summary: "List the debits and credits of an account in a built-in ledger"
-      description: "For operators only. Oldest first."
+      description: "For operators only."
       parameters:
         - {name: tenant, in: path, required: true, schema: {type: string}}
         - {name: account, in: path, required: true, schema: {type: string}}
+        - {name: order, in: query, schema: {type: string, enum: [asc, desc], default: asc}, description: "desc is newest first"}
+        - {name: from, in: query, schema: {type: string}, description: "at or after this time or UTC date"}
+        - {name: to, in: query, schema: {type: string}, description: "before this time or UTC date"}
         - {$ref: "#/components/parameters/After"}
         - {$ref: "#/components/parameters/Limit"}
       responses:
@@ -3416,6 +3419,7 @@ components:
       required: [held, owed, linked]
       properties:
         held: {type: array, items: {$ref: "#/components/schemas/MoneyPart"}, description: "the credits that still have some of the money"}
+        paidOut: {type: array, items: {$ref: "#/components/schemas/MoneyPart"}, description: "what rails have paid out, less their returns"}
         owed: {type: array, items: {$ref: "#/components/schemas/MoneyPart"}, description: "the receivables"}
         linked:
           type: array
@@ -3443,6 +3447,7 @@ components:
         role: {type: string}
         tenantId: {type: string}
         account: {type: string, description: "the holder's or the debtor's"}
+        rail: {type: string, description: "set for money that was paid out"}
         amount: {$ref: "#/components/schemas/Amount"}
     Receivable:
       type: object
@@ -3564,13 +3569,25 @@ components:
             additionalProperties: false
             properties:
               at: {$ref: "#/components/schemas/Time"}
-              kind: {type: string, enum: [request, step, operation, incident, action, outcome, delivery, wait]}
+              kind: {type: string, enum: [request, step, operation, incident, action, outcome, sequel, delivery, wait]}
               text: {type: string, description: "in English, for display only"}
               detail: {type: string, description: "what a provider, a worker or an operator has written; absent for a viewer"}
+              next: {type: string, description: "what follows a wait, and who must act; in English, for display only"}
+              wording:
+                type: object
+                description: "the keys of text and next in the console's catalogue, and their values; these may change with a release"
+                required: [text]
+                properties:
+                  text: {type: string}
+                  next: {type: string}
+                  values: {type: object, additionalProperties: {type: string}}
+              code: {type: string, description: "the cause of a rejection or a doubt"}
+              amount: {$ref: "#/components/schemas/Amount"}
               by: {type: string, description: "the caller or the operator"}
-              reference: {type: string, description: "the id of the request or the webhook, or a receipt"}
+              reference: {type: string, description: "the id of the request, the webhook or a later payment, or a receipt"}
+              took: {type: integer, description: "how long a step has waited, in ms"}
               until: {$ref: "#/components/schemas/Time"}
-              times: {type: integer, description: "set if the entry stands for several equal ones"}
+              times: {type: integer, description: "set if the entry stands for several equal ones, or for several attempts"}
         failedStarts:
           type: array
           description: "as in /v1, for the staff of the flow's tenant; a viewer gets no message"
@@ -5024,6 +5041,11 @@ components:
         amount: {$ref: "#/components/schemas/SignedAmount"}
         balance: {$ref: "#/components/schemas/SignedAmount"}
         grant: {type: string, description: "the grant that has moved the money, or whose money a correction has taken back"}
+        payment:
+          type: object
+          description: "it names only the parties whose account this is not, by name or else by identifier"
+          required: [transactionId, kind]
+          properties: {transactionId: {type: string}, kind: {type: string}, payerName: {type: string}, payeeName: {type: string}}
     SignedAmount:
       type: object
       required: [amount, currency]

@@ -42,7 +42,7 @@ func (a *API) subjects() (s subjects) {
 	s.phee = &pheeAPI{store: a.store, maskers: a.maskers}
 	s.inbox = &inboxAPI{store: a.store}
 	s.transfers = &transferAPI{store: a.store, engine: a.engine, refunds: k.payments.Refunds, log: a.log, maskers: a.maskers, phee: s.phee}
-	s.transfers.payments = k.payments
+	s.transfers.payments, s.transfers.rails = k.payments, k.places.Rails
 	s.instances = &instanceAPI{store: a.store}
 	s.batches = &batchAPI{store: a.store, engine: a.engine, maskers: a.maskers}
 	s.reconciliations = &reconciliationAPI{store: a.store, reconciler: k.breaks.Reconciler, maskers: a.maskers}

@@ -26,6 +26,7 @@ func (a *API) showWhereabouts(r *request) (any, error) {
 	isHidden := func(tenant string) bool { return action.CheckTenant(r.Context(), tenant) != nil }
 	isHiddenPart := func(p lineage.Part) bool { return isHidden(p.Tenant) }
 	w.Held, w.Owed = slices.DeleteFunc(w.Held, isHiddenPart), slices.DeleteFunc(w.Owed, isHiddenPart)
+	w.PaidOut = slices.DeleteFunc(w.PaidOut, isHiddenPart)
 	w.Linked = slices.DeleteFunc(w.Linked, func(l lineage.Link) bool { return isHidden(l.Tenant) })
 	return w, err
 }

@@ -3,6 +3,7 @@ package backoffice
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/internal/operators/action"
@@ -36,6 +37,10 @@ func (a *transferAPI) showTimeline(r *request) (any, error) {
 		}
 		facts.Flows = append(facts.Flows, flow)
 	}
+	if facts.Sequels, err = a.sequelsOf(ctx, detail.Transfer); err != nil {
+		return nil, err
+	}
+	facts.Rails = a.railsOf(ctx, detail.Transfer)
 	if facts.Webhooks, err = ops.DeliveriesOf(ctx, a.store, detail.Transfer, timeline.ChangeTimes(facts)); err != nil {
 		return nil, err
 	}
@@ -52,6 +57,44 @@ func (a *transferAPI) showTimeline(r *request) (any, error) {
 		result.hideFreeText()
 	}
 	return result, nil
+}
+
+// sequelsOf returns those payments that draw on a payment or book its returns, and that the caller may see.
+func (a *transferAPI) sequelsOf(ctx context.Context, t ops.Transfer) ([]ops.Transfer, error) {
+	named, err := a.store.Transfers(ctx, ops.TransferFilter{Reference: t.TransactionID}, ops.Page{Limit: maxRefunds})
+	if err != nil {
+		return nil, err
+	}
+	sequels := slices.DeleteFunc(named.Items, func(s ops.Transfer) bool { return s.Details.Original != t.TransactionID })
+	for _, r := range t.Details.Returns {
+		isListed := slices.ContainsFunc(sequels, func(s ops.Transfer) bool { return s.TransactionID == r.TransactionID })
+		if isListed || r.TransactionID == "" {
+			continue
+		}
+		if booking, err := a.store.Transfer(ctx, r.TransactionID); err == nil {
+			sequels = append(sequels, booking)
+		} else if !errors.Is(err, ops.ErrNotFound) {
+			return nil, err
+		}
+	}
+	return sequels, nil
+}
+
+// railsOf returns the rails that a payment may still wait for.
+func (a *transferAPI) railsOf(ctx context.Context, t ops.Transfer) map[string]timeline.Rail {
+	if t.Payment == nil || t.Payment.Status().State.Final() {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, recordTimeout)
+	defer cancel()
+	rails := map[string]timeline.Rail{}
+	for _, l := range t.Details.Legs {
+		if on := a.rails.Find(l.Tenant, l.Rail); on != nil {
+			can, _ := on.Capabilities(ctx) // A rail that is down still has its tenant's limits, which the executor then uses too.
+			rails[l.Rail] = timeline.Rail{Capabilities: can, Paused: on.KnownToBePaused(ctx)}
+		}
+	}
+	return rails
 }
 
 func (t *Timeline) hideFreeText() {

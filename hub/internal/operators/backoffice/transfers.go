@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/payhub/payhub/hub/internal/execution/places"
 	"github.com/payhub/payhub/hub/internal/operators/action"
 	"github.com/payhub/payhub/hub/internal/operators/action/payments"
 	"github.com/payhub/payhub/internal/ops"
@@ -27,6 +28,7 @@ type transferAPI struct {
 	log      *slog.Logger
 	phee     *pheeAPI
 	payments *payments.Kinds
+	rails    places.Set
 }
 
 // listTransfers serves GET /api/v1/transfers. With page or size among its parameters the caller speaks the form of Payment Hub

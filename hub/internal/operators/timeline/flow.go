@@ -5,15 +5,19 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/ops"
+	"github.com/payhub/payhub/internal/payment"
 )
 
 // Flow is one instance that works for a payment.
 type Flow struct {
+	// CalledBy is the key of the call activity that has started it, or 0.
+	Key, CalledBy int64
 	// Names are those of the model's elements, by id.
 	Names   map[string]string
 	Steps   []ops.Step
@@ -32,7 +36,7 @@ func ReadFlow(ctx context.Context, store *ops.Store, key int64) (f Flow, _ error
 	}
 	names, namesErr := ops.ElementNames(ctx, store, instance.DefinitionKey)
 	history, historyErr := store.History(ctx, key)
-	f = Flow{Names: names, Steps: instance.Steps, History: history}
+	f = Flow{Key: key, CalledBy: instance.ParentElementKey, Names: names, Steps: instance.Steps, History: history}
 	if err := errors.Join(namesErr, historyErr); err != nil || instance.State != ops.Active {
 		return f, err
 	}
@@ -48,7 +52,7 @@ func isShown(s ops.Step) bool {
 	return strings.HasSuffix(s.Type, "TASK") || s.Type == "INTERMEDIATE_CATCH_EVENT" || s.Type == "EVENT_BASED_GATEWAY"
 }
 
-func (f Flow) name(s ops.Step) string { return cmp.Or(f.Names[s.ElementID], s.ElementID) }
+func (f Flow) name(elementID string) string { return cmp.Or(f.Names[elementID], elementID) }
 
 // steps has one entry for each step that has ended, however many attempts it took. A money task fails its job in order to wait.
 func (f Flow) steps() (entries []Entry) {
@@ -56,14 +60,23 @@ func (f Flow) steps() (entries []Entry) {
 		if !isShown(s) || s.LeftAt == 0 {
 			continue
 		}
-		e := Entry{At: s.EnteredAt, Kind: Step, Text: f.name(s) + ": completed"}
+		step := values{"step": f.name(s.ElementID)}
+		e := newEntry(s.LeftAt, Step, "step.completed", step)
 		if s.State == string(ops.Destroyed) {
-			e.Text, e.Detail = f.name(s)+": interrupted", f.lastError(s)
+			e = newEntry(s.LeftAt, Step, "step.interrupted", step)
+			e.Detail = f.lastError(s)
+		}
+		if took := s.LeftAt - s.EnteredAt; took >= noticeable {
+			e.Took = took
 		}
 		entries = append(entries, e)
 	}
 	return entries
 }
+
+// restated matches the part of a waiting money task's message that its entry already says.
+var restated = regexp.MustCompile(`^waiting for \S+ at [^\s:]+(: |$)|` +
+	`^(the payment is scheduled|waiting for the caller's confirmation|the step continues)$`)
 
 // lastError returns what a worker has last reported about a step. That of a BPMN error begins with its code.
 func (f Flow) lastError(s ops.Step) (text string) {
@@ -73,44 +86,66 @@ func (f Flow) lastError(s ops.Step) (text string) {
 			break
 		}
 	}
-	return text
+	return restated.ReplaceAllString(text, "")
 }
 
 func (f Flow) waits(facts Facts) (entries []Entry) {
 	for _, s := range f.Steps {
-		if !isShown(s) || s.LeftAt != 0 {
-			continue
+		isStuck := func(i ops.Incident) bool { return i.ElementKey == s.Key && i.ResolvedAt == 0 }
+		if i := slices.IndexFunc(facts.Incidents, isStuck); i >= 0 { // A gateway or a call activity can have one too.
+			e := newEntry(facts.Incidents[i].CreatedAt, Wait, "wait.incident", values{"step": f.name(s.ElementID)})
+			entries = append(entries, e.then("incident", 0))
+		} else if isShown(s) && s.LeftAt == 0 {
+			e := f.wait(s, facts)
+			e.Detail = cmp.Or(e.Detail, f.lastError(s))
+			entries = append(entries, e)
 		}
-		what, until := f.awaited(s, facts)
-		for _, timer := range f.Timers {
-			if timer.ElementKey == s.Key && (until == 0 || timer.DueAt < until) {
-				until = timer.DueAt
-			}
-		}
-		entries = append(entries, Entry{
-			At: s.EnteredAt, Kind: Wait, Text: f.name(s) + ": waits for " + what, Until: until, Detail: f.lastError(s),
-		})
 	}
 	return entries
 }
 
-// awaited returns what an active step waits for, and its deadline if the payment has one.
-func (f Flow) awaited(s ops.Step, facts Facts) (what string, until int64) {
-	isStuck := func(i ops.Incident) bool { return i.ElementKey == s.Key && i.ResolvedAt == 0 }
-	if slices.ContainsFunc(facts.Incidents, isStuck) {
-		return "an operator to resolve its incident", 0
-	}
-	if s.Type == "USER_TASK" {
-		return "a user to complete the task", 0
-	}
-	for _, job := range f.Jobs {
-		switch {
-		case job.ElementKey != s.Key:
-		case strings.HasPrefix(job.Type, contract.StepPrefix) && facts.Transfer.Payment != nil:
-			return awaitedByPayment(facts.Transfer, job)
-		default:
-			return "a worker of the type " + job.Type, 0
+// wait returns what an active step waits for.
+func (f Flow) wait(s ops.Step, facts Facts) Entry {
+	v := values{"step": f.name(s.ElementID)}
+	timer := firstTimer(facts.Flows, s)
+	key := f.awaited(s, facts.Transfer.Payment, v)
+	if key == "" {
+		e := paymentWait(facts, v["step"], s.EnteredAt)
+		if timer.DueAt == 0 || e.Until != 0 && e.Until <= timer.DueAt {
+			return e
 		}
+		e.Wording.Values = values{"timer": timer.name}.with(e.Wording.Values)
+		return e.then("timer", timer.DueAt)
+	}
+	e := newEntry(s.EnteredAt, Wait, key, v)
+	switch {
+	case timer.DueAt == 0:
+		return e.then("noTimer", 0)
+	case key == "wait.timer":
+		return e.then("continues", timer.DueAt)
+	}
+	v["timer"] = timer.name
+	return e.then("timer", timer.DueAt)
+}
+
+// awaited returns the key of a step's wait, and adds its values. The key is empty for a money task that has asked no question.
+func (f Flow) awaited(s ops.Step, p *payment.Payment, v values) (key string) {
+	if s.Type == "USER_TASK" {
+		return "wait.task"
+	}
+	if i := slices.IndexFunc(f.Jobs, func(j ops.Job) bool { return j.ElementKey == s.Key }); i >= 0 {
+		job := f.Jobs[i]
+		if p == nil || !strings.HasPrefix(job.Type, contract.StepPrefix) {
+			v["type"] = job.Type
+			return "wait.worker"
+		}
+		for _, q := range payment.OpenQuestions(p) {
+			if q.Job == job.Key {
+				v["question"] = q.Name
+				return "wait.question." + string(q.Side)
+			}
+		}
+		return ""
 	}
 	var messages []string
 	for _, subscription := range f.Subscriptions {
@@ -119,10 +154,42 @@ func (f Flow) awaited(s ops.Step, facts Facts) (what string, until int64) {
 		}
 	}
 	if len(messages) > 0 {
-		return "the message " + strings.Join(messages, " or "), 0
+		v["messageName"] = strings.Join(messages, " / ")
+		return "wait.message"
 	}
 	if slices.ContainsFunc(f.Timers, func(t ops.Timer) bool { return t.ElementKey == s.Key }) {
-		return "its timer", 0
+		return "wait.timer"
 	}
-	return "an event", 0
+	return "wait.event"
+}
+
+// lastDate is the end of the year 9999. A suspended timer is due after it.
+const lastDate = 253_402_300_800_000
+
+type namedTimer struct {
+	ops.Timer
+	name string
+}
+
+// firstTimer returns the earliest timer of a step, or of what is around it: a sub-process, its flow, or the flow that has called it.
+func firstTimer(flows []Flow, s ops.Step) (first namedTimer) {
+	parents := map[int64]int64{}
+	for _, f := range flows {
+		parents[f.Key] = f.CalledBy
+		for _, step := range f.Steps {
+			parents[step.Key] = cmp.Or(step.ScopeKey, f.Key)
+		}
+	}
+	isAround := map[int64]bool{}
+	for key := s.Key; key != 0 && !isAround[key]; key = parents[key] {
+		isAround[key] = true
+	}
+	for _, f := range flows {
+		for _, t := range f.Timers {
+			if isAround[t.ElementKey] && t.DueAt < lastDate && (first.DueAt == 0 || t.DueAt < first.DueAt) {
+				first = namedTimer{t, f.name(t.ElementID)}
+			}
+		}
+	}
+	return first
 }

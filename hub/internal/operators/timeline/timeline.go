@@ -1,48 +1,17 @@
 // Package timeline lists what has happened to a payment, and what it waits for. The console, the command line and the operations API
-// all show the result of [Of].
+// all show the result of [Of]. Nothing is stored for it.
 package timeline
 
 import (
 	"cmp"
-	"fmt"
+	"reflect"
 	"slices"
-	"strings"
 
+	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment"
 )
-
-// Kind says what an entry is about.
-type Kind string
-
-// The kinds of entries.
-const (
-	Request   Kind = "request"
-	Step      Kind = "step"
-	Operation Kind = "operation"
-	Incident  Kind = "incident"
-	Action    Kind = "action"
-	Outcome   Kind = "outcome"
-	Delivery  Kind = "delivery"
-	Wait      Kind = "wait"
-)
-
-// Entry is one line of a timeline. Times are ms since the epoch.
-type Entry struct {
-	At   int64 `json:"at"`
-	Kind Kind  `json:"kind"`
-	// Text never has personal data. Detail may, because a provider, a worker or an operator has written it.
-	Text   string `json:"text"`
-	Detail string `json:"detail,omitempty"`
-	// By is the caller or the operator. Reference is the id of the request or the webhook, or a receipt.
-	By        string `json:"by,omitempty"`
-	Reference string `json:"reference,omitempty"`
-	// Until is when a wait ends at the latest, or when a delivery is attempted again.
-	Until int64 `json:"until,omitempty"`
-	// Times is set if the entry stands for several equal ones in a row.
-	Times int `json:"times,omitempty"`
-}
 
 // Facts are what one user may see of a payment.
 type Facts struct {
@@ -50,8 +19,18 @@ type Facts struct {
 	Flows     []Flow
 	Incidents []ops.Incident
 	Actions   []ops.Action
+	// Sequels are the payments that have moved its money since, such as refunds, corrections and the bookings of returns.
+	Sequels   []ops.Transfer
 	Callbacks []Callback
 	Webhooks  []ops.PaymentDelivery
+	// Rails are those of the payment that this node has, by id.
+	Rails map[string]Rail
+}
+
+// Rail is what decides how long a payment waits for a rail.
+type Rail struct {
+	rail.Capabilities
+	Paused bool
 }
 
 // Callback is one attempt to call the X-CallbackURL of a payment.
@@ -63,36 +42,23 @@ type Callback struct {
 
 // Of returns the past in order, followed by the current waits.
 func Of(f Facts) []Entry {
-	t := f.Transfer
-	entries := []Entry{{At: t.StartedAt, Kind: Request, Text: "Accepted", By: t.Details.CreatedBy, Reference: t.Details.RequestID}}
-	var waits []Entry
+	// Within one millisecond, a result ends its step, and the next step then sends a request.
+	requests, past := operationEntries(f.Transfer)
 	for _, flow := range f.Flows {
-		entries = append(entries, flow.steps()...)
-		waits = append(waits, flow.waits(f)...)
+		past = append(past, flow.steps()...)
 	}
-	for _, m := range t.Details.Movements {
-		entries = append(entries, operationEntry(t, m))
-	}
-	for _, i := range f.Incidents {
-		entries = append(entries, Entry{At: i.CreatedAt, Kind: Incident, Text: "Incident at " + i.ElementID, Detail: i.Error})
-		if i.ResolvedAt != 0 {
-			entries = append(entries, Entry{At: i.ResolvedAt, Kind: Incident, Text: "Incident at " + i.ElementID + " resolved"})
-		}
-	}
+	past = slices.Concat(past, requests, incidentEntries(f), outcomeEntries(f.Transfer), sequelEntries(f))
 	for _, a := range f.Actions {
-		entries = append(entries, actionEntries(a)...)
-	}
-	if t.EndedAt != 0 {
-		entries = append(entries, Entry{At: t.EndedAt, Kind: Outcome, Text: withCode(t.State, t.Details.Code), Detail: t.Reason})
+		past = append(past, actionEntries(a)...)
 	}
 	for _, c := range f.Callbacks {
-		entries = append(entries, callbackEntry(c))
+		past = append(past, callbackEntry(c))
 	}
 	for _, d := range f.Webhooks {
-		entries = append(entries, webhookEntry(d))
+		past = append(past, webhookEntry(d))
 	}
-	slices.SortStableFunc(entries[1:], func(a, b Entry) int { return cmp.Compare(a.At, b.At) })
-	return append(foldRepeats(entries), waits...)
+	slices.SortStableFunc(past, func(a, b Entry) int { return cmp.Compare(a.At, b.At) })
+	return slices.Concat([]Entry{requestEntry(f.Transfer)}, foldRepeats(past), waits(f))
 }
 
 // ChangeTimes returns the times at which a payment may have had an event.
@@ -103,7 +69,7 @@ func ChangeTimes(f Facts) []int64 {
 	}
 	for _, flow := range f.Flows {
 		for _, s := range flow.Steps {
-			times = append(times, cmp.Or(s.LeftAt, s.EnteredAt))
+			times = append(times, s.EnteredAt)
 		}
 	}
 	return times
@@ -112,7 +78,7 @@ func ChangeTimes(f Facts) []int64 {
 func foldRepeats(entries []Entry) (folded []Entry) {
 	for _, e := range entries {
 		if n := len(folded); n > 0 && isRepeat(folded[n-1], e) {
-			folded[n-1].Times = max(folded[n-1].Times, 1) + 1
+			folded[n-1].Times = max(folded[n-1].Times, 1) + max(e.Times, 1)
 		} else {
 			folded = append(folded, e)
 		}
@@ -122,89 +88,128 @@ func foldRepeats(entries []Entry) (folded []Entry) {
 
 func isRepeat(first, next Entry) bool {
 	next.At, next.Times = first.At, first.Times
-	return first == next
+	return first.Kind != Operation && reflect.DeepEqual(first, next) // Two legs may have the same amount.
 }
 
-func withCode(text, code string) string {
-	if code == "" {
-		return text
+func requestEntry(t ops.Transfer) Entry {
+	e := newEntry(t.StartedAt, Request, "accepted", nil)
+	if t.Payment != nil && t.Payment.Terms.ExecuteAt > t.StartedAt {
+		e = newEntry(t.StartedAt, Request, "accepted.scheduled", values{"date": dateText(t.Payment.Terms.ExecuteAt)})
 	}
-	return text + " (" + code + ")"
-}
-
-// operationNames has the operations whose wire names are not the usual terms.
-var operationNames = map[contract.Operation]string{
-	contract.OpBook: "debit", contract.Operation(payment.Reverse): "reversal", contract.Operation(payment.Collect): "collection",
-}
-
-// OperationName returns the noun for an operation.
-func OperationName(o contract.Operation) string { return cmp.Or(operationNames[o], string(o)) }
-
-// describe names an operation and its place.
-func describe(m ops.Movement) string {
-	return OperationName(m.Operation) + " at " + cmp.Or(m.Rail, m.Tenant)
-}
-
-var operationResults = map[payment.State]string{
-	payment.Unsent: "not sent yet", payment.Open: "outcome unknown", payment.Pending: "accepted, not finished",
-	payment.Done: "succeeded", payment.Rejected: "rejected", payment.Void: "never sent",
-}
-
-func operationEntry(t ops.Transfer, m ops.Movement) Entry {
-	name, result := describe(m), cmp.Or(operationResults[payment.State(m.State)], string(m.Outcome))
-	e := Entry{At: t.ChangedAt, Kind: Operation, Detail: m.Reason}
-	e.Text = withCode(strings.ToUpper(name[:1])+name[1:]+": "+result, string(m.Code))
-	if m.Source == contract.SourceOperator {
-		e.Text += ", as an operator has decided"
-	}
-	if m.Reference != m.Key {
-		e.Reference = m.Reference
-	}
-	if t.Payment == nil { // A flow without legs records no time for an operation.
-		return e
-	}
-	if o := t.Payment.Operation(m.Key); o != nil {
-		e.At = cmp.Or(o.SentAt, o.Since, t.StartedAt)
-	}
+	e.By, e.Reference, e.Amount = t.Details.CreatedBy, t.Details.RequestID, contract.Amount{Value: t.Amount, Currency: t.Currency}
 	return e
 }
 
-func actionEntries(a ops.Action) []Entry {
-	name := "Action " + string(a.Action.Kind)
-	entries := []Entry{{
-		At: a.Action.At.UnixMilli(), Kind: Action, Text: name + ": " + strings.ToLower(string(a.State)),
-		By: a.Action.By, Detail: a.Action.Reason,
-	}}
-	if approval := a.Approval; approval != nil {
-		verdict := " rejected"
-		if approval.Approve {
-			verdict = " approved"
+func incidentEntries(f Facts) (entries []Entry) {
+	for _, i := range f.Incidents {
+		step := values{"step": i.ElementID}
+		if at := slices.IndexFunc(f.Flows, func(flow Flow) bool { return flow.Key == i.InstanceKey }); at >= 0 {
+			step["step"] = f.Flows[at].name(i.ElementID)
 		}
-		at := approval.At.UnixMilli()
-		entries = append(entries, Entry{At: at, Kind: Action, Text: name + verdict, By: approval.By, Detail: approval.Reason})
+		raised := newEntry(i.CreatedAt, Incident, "incident", step)
+		raised.Detail = i.Error
+		if entries = append(entries, raised); i.ResolvedAt != 0 {
+			entries = append(entries, newEntry(i.ResolvedAt, Incident, "incident.resolved", step))
+		}
 	}
 	return entries
 }
 
-func callbackEntry(c Callback) Entry {
-	if c.Delivered {
-		return Entry{At: c.At, Kind: Delivery, Text: "Callback delivered"}
+func outcomeEntries(t ops.Transfer) (entries []Entry) {
+	at := t.EndedAt
+	if t.Late != nil && t.Late.EndedAs != t.State {
+		late := newEntry(t.Late.ChangedAt, Outcome, "outcome.late", values{"state": t.Late.EndedAs})
+		late.Detail = t.Late.Reason
+		if entries = append(entries, late); !contract.State(t.State).Final() {
+			return entries
+		}
+		at = max(at, late.At)
 	}
-	return Entry{At: c.At, Kind: Delivery, Text: "Callback failed", Detail: c.Error}
+	if at == 0 {
+		return entries
+	}
+	isInSuspense := func(l payment.Line) bool { return l.Role == payment.RoleSuspense && l.Side == payment.Credit }
+	e := newEntry(at, Outcome, "outcome", values{"state": t.State})
+	switch state := contract.State(t.State); {
+	case state == contract.Committed && slices.ContainsFunc(t.Details.Legs, isInSuspense):
+		return append(entries, newEntry(at, Outcome, "outcome.suspense", nil))
+	case state == contract.Committed: // Its reason is about what has happened since.
+		return append(entries, newEntry(at, Outcome, "outcome.COMMITTED", nil))
+	case state == contract.Aborted:
+		e = newEntry(at, Outcome, "outcome.ABORTED", nil)
+	}
+	e.Code, e.Detail = t.Details.Code, t.Reason
+	return append(entries, e)
 }
 
-var deliveryResults = map[string]string{
-	ops.DeliveryPending: "not delivered yet", ops.DeliverySucceeded: "delivered", ops.DeliveryFailed: "failed, and is not retried",
+func sequelEntries(f Facts) (entries []Entry) {
+	returns := f.Transfer.Details.Returns
+	for _, s := range f.Sequels {
+		e := newEntry(s.StartedAt, Sequel, "sequel", values{"kind": s.Details.Summary.Kind, "state": s.State})
+		e.Amount, e.Reference = contract.Amount{Value: s.Amount, Currency: s.Currency}, s.TransactionID
+		if i := slices.IndexFunc(returns, func(r payment.ReturnLine) bool { return r.TransactionID == s.TransactionID }); i >= 0 {
+			e = e.reworded("return")
+			e.Detail = returns[i].Reason
+		}
+		entries = append(entries, e)
+	}
+	for _, r := range returns {
+		if r.TransactionID == "" {
+			e := newEntry(f.Transfer.ChangedAt, Sequel, "return.unbooked", nil)
+			e.Amount, e.Detail = r.Amount, cmp.Or(r.Problem, r.Reason)
+			entries = append(entries, e)
+		}
+	}
+	return entries
+}
+
+func actionEntries(a ops.Action) []Entry {
+	name := values{"action": string(a.Action.Kind)}
+	request := newEntry(a.Action.At.UnixMilli(), Action, "action", name)
+	if decision := string(a.Action.Decision); decision != "" {
+		request = newEntry(request.At, Action, "action.decision", values{"action": name["action"], "decision": decision})
+	}
+	request.By, request.Detail = a.Action.By, a.Action.Reason
+	if a.Action.Amount != nil && len(a.Action.Targets) == 1 {
+		request.Amount = *a.Action.Amount
+	}
+	entries := []Entry{request}
+	if verdict := a.Approval; verdict != nil {
+		key := "action.REFUSED"
+		if verdict.Approve {
+			key = "action.approved"
+		}
+		e := newEntry(verdict.At.UnixMilli(), Action, key, name)
+		e.By, e.Detail = verdict.By, verdict.Reason
+		entries = append(entries, e)
+	}
+	if !a.State.Final() || a.State == contract.ActionStateRefused {
+		return entries
+	}
+	end := newEntry(max(a.ChangedAt, entries[len(entries)-1].At), Action, "action."+string(a.State), name)
+	if a.Result != nil && len(a.Result.Items) == 1 { // The other items of a bulk action are about other payments.
+		end.Detail = a.Result.Items[0].Detail
+	}
+	return append(entries, end)
+}
+
+func callbackEntry(c Callback) Entry {
+	if c.Delivered {
+		return newEntry(c.At, Delivery, "callback.delivered", nil)
+	}
+	e := newEntry(c.At, Delivery, "callback.failed", nil)
+	e.Detail = c.Error
+	return e
 }
 
 func webhookEntry(d ops.PaymentDelivery) Entry {
-	e := Entry{At: d.At.UnixMilli(), Kind: Delivery, Text: "Webhook " + d.EventType + " " + deliveryResults[d.State], Reference: d.Webhook}
+	e := newEntry(d.At.UnixMilli(), Delivery, "webhook."+d.State, values{"event": d.EventType})
+	e.Reference = d.Webhook
 	if n := len(d.Attempts); n > 0 {
-		last := d.Attempts[n-1]
-		e.At, e.Detail = last.At.UnixMilli(), last.Error
-		if n > 1 {
-			e.Text += fmt.Sprintf(" (%d attempts)", n)
-		}
+		e.At, e.Detail = d.Attempts[n-1].At.UnixMilli(), d.Attempts[n-1].Error
+	}
+	if len(d.Attempts) > 1 {
+		e.Times = len(d.Attempts)
 	}
 	if d.State == ops.DeliveryPending {
 		e.Until = d.DueAt.UnixMilli()

@@ -2,7 +2,6 @@ package work
 
 import (
 	"context"
-	"fmt"
 
 	"github.com/payhub/payhub/internal/ops"
 )
@@ -25,8 +24,7 @@ func approvalItem(waiting ops.Action) Item {
 	a := waiting.Action
 	item := Item{
 		key: a.ID, Tenant: a.Tenant, Cause: string(a.Kind), About: Subject{Action: a.ID},
-		Summary: fmt.Sprintf("The action %s waits for an approver.", a.Kind),
-		Facts:   Facts{By: a.By, Personal: Personal{Reason: a.Reason}}, action: a,
+		Facts: Facts{By: a.By, Personal: Personal{Reason: a.Reason}}, action: a,
 	}
 	if item.Tenant == "" && len(a.Targets) > 0 {
 		item.Tenant = a.Targets[0].Tenant

@@ -3,7 +3,6 @@ package work
 import (
 	"cmp"
 	"context"
-	"fmt"
 
 	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/internal/ops"
@@ -27,14 +26,13 @@ func batches(d Dependencies) source {
 func batchItem(b batch.Summary) Item {
 	item := Item{
 		key: b.BatchID, Tenant: b.PayerFSP, Since: b.CreatedAt, Cause: "draft", About: Subject{Batch: b.BatchID},
-		Summary: fmt.Sprintf("A batch waits to be paid (rows: %d).", b.Total),
-		Facts:   Facts{Rows: cmp.Or(b.DuplicateRows, b.Total), TotalRows: b.Total, Personal: Personal{File: b.File}},
+		Facts: Facts{Rows: cmp.Or(b.DuplicateRows, b.Total), TotalRows: b.Total, Personal: Personal{File: b.File}},
 	}
 	for _, sum := range b.Amounts {
 		item.addAmount(sum.TotalAmount, sum.Currency)
 	}
 	if b.PossibleDuplicateOf != "" {
-		item.Cause, item.Summary = "duplicate", fmt.Sprintf("A batch is held because it may repeat another (rows: %d).", b.Total)
+		item.Cause = "duplicate"
 		item.propose(post("approve-new-rows", "Pay only its new rows", nil, "/api/v1/batches/{id}/approve-new-rows", b.BatchID))
 		item.favour("approve-new-rows")
 	} else {

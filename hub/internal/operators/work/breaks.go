@@ -2,7 +2,6 @@ package work
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -47,9 +46,6 @@ func breakItem(c ops.BreakCase) Item {
 		item.About.TransactionID = b.TransactionID
 	}
 	item.addAmount(cmp.Or(b.FoundAmount, b.Amount), cmp.Or(b.FoundCurrency, b.Currency))
-	general := fmt.Sprintf("The reconciliation of %s for %s has found a break: %s.",
-		item.Facts.Place, c.Date, strings.ReplaceAll(item.Cause, "-", " "))
-	item.Summary = sentenceOf(kindBreaks, item, general)
 	item.favour("reverse-booking")
 	// The suggestion of a row may have the credit that undoes a second debit, which is no customer's money.
 	mayBeSuggested := b.Item != nil && (b.Kind == ops.BreakMissingInHub || len(b.Item.OpenRows) > 0)

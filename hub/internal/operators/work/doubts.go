@@ -14,8 +14,6 @@ func doubts(d Dependencies) source {
 	return source{kind: kindDoubts, list: fromStore(stored.DoubtRows, doubtItem), count: stored.Doubts}
 }
 
-const lateRefundSummary = "A rail has paid a refund that it had rejected, after other payments had taken its money."
-
 func doubtItem(t ops.Transfer) Item {
 	item := paymentItem(t)
 	item.addAmount(t.Amount, t.Currency)
@@ -23,7 +21,6 @@ func doubtItem(t ops.Transfer) Item {
 		item.Cause = t.Details.Summary.ReasonCode
 	}
 	item.Facts.addOpenOperation(t)
-	item.Summary = sentenceOf(kindDoubts, item, "The payment cannot end without an operator.")
 	if isPaidTwice(t.Payment) {
 		return paidTwiceItem(item, t.Payment)
 	}
@@ -34,7 +31,7 @@ func doubtItem(t ops.Transfer) Item {
 		decide(item.key, contract.DecideResend, "Send it once more"),
 	)
 	if t.Payment != nil && payment.AwaitsExcessDecision(t.Payment) {
-		item.Summary, item.further = lateRefundSummary, coverRefund
+		item.Facts.Variant, item.further = "late-refund", coverRefund
 	}
 	if t.HasIncident {
 		item.propose(post("retry", "Retry its failed task", nil, "/api/v1/transfers/{id}/retry", item.key))
@@ -72,7 +69,6 @@ func isPaidTwice(p *payment.Payment) bool {
 
 func paidTwiceItem(item Item, p *payment.Payment) Item {
 	item.Cause = "PAID_TWICE"
-	item.Summary = sentenceOf(kindDoubts, item, item.Summary)
 	for _, id := range payment.ReturnBookings(p) {
 		const label = "First take the returned money back from the payer, because the payee has been paid"
 		item.propose(post("take-back:"+id, label, Body{"to": "write-off", "owed": true}, correctRoute, id))

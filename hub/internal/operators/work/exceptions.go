@@ -29,13 +29,6 @@ func exceptions(d Dependencies) source {
 	}
 }
 
-// ownException describes a message that the hub itself puts into the queue.
-type ownException struct {
-	summary string
-	// isSettled reports whether the message's cause has gone from its payment. It may be nil.
-	isSettled func(*lineage.Lineage) bool
-}
-
 const (
 	openReturn     = "rail.return"
 	contradicted   = "payment.contradicted"
@@ -44,20 +37,19 @@ const (
 	succeededLate  = "payment.succeeded-late"
 )
 
-// ownExceptions are by the name of the message, whose key is the id of its payment.
-var ownExceptions = map[string]ownException{
-	contradicted: {
-		"An operator marked a payment as paid, its place denies that, and what is left of it must go back.", isContradictionSettled,
-	},
-	succeededLate:          {"A rail has executed a payment that was cancelled.", isReturned},
-	collectedTwice:         {"A rail has collected a payment late, after its flow had asked the payer again.", nil},
-	"payment.start-failed": {"A payment that a flow has started has failed, so the money is still in the account that was to pay.", nil},
-	"batch.row-paid-twice": {"A row of a batch may have been paid twice.", isReturned},
-	creditedTwice:          {"Two payments have credited the same receipt.", isTakenBack},
-	"rail.other-outcome":   {"A rail reports that a payment failed after it had succeeded.", isReturned},
-	"rail.other-amount":    {"A rail reports another amount than the payment's.", isReturned},
-	"rail.not-configured":  {"A rail that is no longer configured has reported on a payment.", nil},
-	openReturn:             {"A rail reports a return that could not be booked.", nil}, // Booking it dismisses it.
+// ownExceptions are the messages that the hub itself puts into the queue, by name. Their key is the id of their payment.
+// Each has a function that reports whether its cause has gone from that payment, or nil.
+var ownExceptions = map[string]func(*lineage.Lineage) bool{
+	contradicted:           isContradictionSettled,
+	succeededLate:          isReturned,
+	collectedTwice:         nil,
+	"payment.start-failed": nil,
+	"batch.row-paid-twice": isReturned,
+	creditedTwice:          isTakenBack,
+	"rail.other-outcome":   isReturned,
+	"rail.other-amount":    isReturned,
+	"rail.not-configured":  nil,
+	openReturn:             nil, // Booking it dismisses it.
 }
 
 func exceptionItem(m ops.Inbound) Item {
@@ -67,17 +59,13 @@ func exceptionItem(m ops.Inbound) Item {
 	settle := func(how contract.InboxAction, label string) Candidate {
 		return post("settle:"+string(how), label, nil, "/api/v1/inbox/{key}/{action}", m.Key, string(how))
 	}
-	own, isOwn := ownExceptions[m.Name]
+	_, isOwn := ownExceptions[m.Name]
 	switch {
 	case isOwn:
-		item.Summary, item.Cause, item.About.TransactionID = own.summary, m.Name, m.Message.Key
+		item.Cause, item.About.TransactionID = m.Name, m.Message.Key
 		item.Facts.Personal = Personal{}
 	case m.Name == submission.MessageResponse:
 		describeResponse(&item, m)
-	case m.Outcome == contract.InboxLate:
-		item.Summary = "A message arrived when its payment no longer waited for it."
-	default:
-		item.Summary = "A message matches no payment."
 	}
 	switch m.Name {
 	case openReturn:

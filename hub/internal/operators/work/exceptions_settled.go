@@ -40,7 +40,7 @@ func dismissSettled(ctx context.Context, d Dependencies) (failures error) {
 }
 
 func dismissIfSettled(ctx context.Context, d Dependencies, m ops.Inbound) error {
-	isSettled := ownExceptions[m.Name].isSettled
+	isSettled := ownExceptions[m.Name]
 	if isSettled == nil {
 		return nil
 	}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"maps"
 	"slices"
 	"sync"
@@ -149,8 +148,7 @@ func failedRowsItem(b ops.Batch, rows []batch.FailedRow) (item Item, err error) 
 	id := b.Order.ID
 	item = Item{
 		key: id, Tenant: b.Tenant, Since: b.EndedAt, About: Subject{Batch: id},
-		Summary: fmt.Sprintf("A batch has ended with rows that are not paid (rows: %d).", len(rows)),
-		Facts:   Facts{Rows: len(rows), TotalRows: b.Order.Payments, Personal: Personal{File: b.Order.FileName}},
+		Facts: Facts{Rows: len(rows), TotalRows: b.Order.Payments, Personal: Personal{File: b.Order.FileName}},
 	}
 	if row := rows[0]; len(rows) == 1 {
 		item.Facts.Code = string(row.Code)

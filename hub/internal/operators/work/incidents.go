@@ -16,8 +16,7 @@ func incidentItem(i ops.Incident) Item {
 	item := Item{
 		key: decimal(i.Key), group: fmt.Sprintf("%q %q %s", i.ProcessID, i.ElementID, i.ErrorType),
 		Cause: i.ErrorType, About: Subject{Incident: i.Key, Instance: i.InstanceKey},
-		Summary: fmt.Sprintf("The flow %s has stopped at %s.", i.ProcessID, i.ElementID),
-		Facts:   Facts{Flow: i.ProcessID, Step: i.ElementID, Personal: Personal{Report: i.Error}},
+		Facts: Facts{Flow: i.ProcessID, Step: i.ElementID, Personal: Personal{Report: i.Error}},
 	}
 	item.propose(post("retry", "Retry it", nil, "/api/v1/incidents/{key}/resolve", item.key))
 	item.favour("retry")

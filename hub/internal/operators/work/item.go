@@ -46,12 +46,13 @@ type Item struct {
 	action contract.OperatorAction
 }
 
-// finish gives an item its kind and its id.
+// finish gives an item its kind, its id and its summary.
 func (i *Item) finish(kind string) {
 	i.ID, i.Kind = kind+":"+i.key, kind
 	if i.Amounts == nil {
 		i.Amounts = []contract.Amount{}
 	}
+	i.Summary = summaryOf(*i)
 }
 
 // Subject names what an item is about.

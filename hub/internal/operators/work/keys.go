@@ -2,7 +2,6 @@ package work
 
 import (
 	"context"
-	"fmt"
 	"time"
 
 	"github.com/payhub/payhub/hub/internal/records/apikeys"
@@ -37,10 +36,10 @@ func keyItem(name string, k apikeys.Listed) Item {
 	date := k.Expires.Format(time.DateOnly)
 	item := Item{
 		key: name, Tenant: k.Tenant, Since: k.Expires.Add(-keyNotice).UnixMilli(), Facts: Facts{Client: k.Client, Date: date},
-		Cause: "expiring", Summary: fmt.Sprintf("The last API key of %s expires on %s. Rotate it.", k.Client, date),
+		Cause: "expiring",
 	}
 	if k.State == apikeys.Expired {
-		item.Cause, item.Summary = "expired", fmt.Sprintf("The last API key of %s expired on %s.", k.Client, date)
+		item.Cause = "expired"
 	}
 	return item
 }

@@ -2,7 +2,6 @@ package work
 
 import (
 	"context"
-	"fmt"
 
 	"github.com/payhub/payhub/hub/internal/execution/gate"
 )
@@ -26,11 +25,9 @@ func placesDown(d Dependencies) source {
 			}
 			item := Item{
 				key: p.Place.String(), Tenant: p.Tenant, Since: max(0, since.UnixMilli()), About: Subject{Rail: p.Rail, System: p.System},
-				Summary: fmt.Sprintf("The place %s does not respond, and its payments wait.", p.Place),
-				Facts:   Facts{Place: p.Place.String(), Rows: status.Backlog, Personal: Personal{Report: status.LastError}},
+				Facts: Facts{Place: p.Place.String(), Rows: status.Backlog, Personal: Personal{Report: status.LastError}},
 			}
 			if kind != "" {
-				item.Summary = fmt.Sprintf("The place %s fails the operation %q, and serves its others.", p.Place, kind)
 				item.Facts.Variant, item.Facts.Operation = "operation", kind
 			}
 			if on := d.Rails.Find(p.Tenant, p.Rail); on != nil && !on.KnownToBePaused(ctx) {

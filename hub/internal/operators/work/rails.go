@@ -3,7 +3,6 @@ package work
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"maps"
 	"slices"
 
@@ -19,9 +18,9 @@ func railsPaused(d Dependencies) source {
 		}
 		item.Since = max(0, h.Pause.At.UnixMilli())
 		item.Facts.By, item.Facts.Reason = h.Pause.By, h.Pause.Reason
-		item.Cause, item.Summary = "operator", fmt.Sprintf("An operator has paused the rail %s.", h.ID)
+		item.Cause = "operator"
 		if h.Pause.By == "" {
-			item.Cause, item.Summary = "itself", fmt.Sprintf("The rail %s has paused itself.", h.ID)
+			item.Cause = "itself"
 		}
 		item.propose(post("resume-rail", "Resume the rail", nil, "/api/v1/rails/{tenant}/{rail}/resume", h.Tenant, h.ID))
 		return true
@@ -31,18 +30,17 @@ func railsPaused(d Dependencies) source {
 // floatsLow are the rails whose provider has reported a low balance to this node, and those for whose float payouts wait.
 func floatsLow(d Dependencies) source {
 	return source{kind: "floatsLow", list: fromRails(d.Rails, func(h places.Health, item *Item) bool {
-		if h.Balance != nil && h.Balance.Low {
-			item.Summary = fmt.Sprintf("The float of the rail %s is low.", h.ID)
+		isLow := h.Balance != nil && h.Balance.Low
+		if isLow {
 			item.addAmount(h.Balance.Available.Value, h.Balance.Available.Currency)
 		}
 		waiting := d.Rails.Find(h.Tenant, h.ID).Gate.Shortfall()
 		if len(waiting.Amounts) == 0 {
-			return item.Summary != ""
+			return isLow
 		}
 		item.Facts.Rows, item.Facts.Personal.Report = len(waiting.Amounts), waiting.Reason
-		if item.Summary == "" {
+		if !isLow {
 			item.Cause, item.Since = "waiting", max(0, waiting.Since.UnixMilli())
-			item.Summary = fmt.Sprintf("Payments wait at the rail %s, whose provider reports a lack of float, a limit or a missing role.", h.ID)
 			item.addTotals(waiting.Amounts)
 		}
 		return true

@@ -28,8 +28,8 @@ func receivableItem(owed ops.Receivable) Item {
 	id := decimal(owed.InstanceKey)
 	item := Item{
 		key: id, Tenant: owed.Tenant, About: Subject{TransactionID: owed.TransactionID, Instance: owed.InstanceKey},
-		Summary: "Money had to come back, and was no longer in its account.", Amounts: []contract.Amount{payment.Wire(owed.Owed)},
-		Facts: Facts{Personal: Personal{Account: owed.Account}},
+		Amounts: []contract.Amount{payment.Wire(owed.Owed)},
+		Facts:   Facts{Personal: Personal{Account: owed.Account}},
 	}
 	if owed.Account != "" {
 		item.favour("recover")

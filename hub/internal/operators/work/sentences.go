@@ -1,67 +1,55 @@
 package work
 
 import (
-	"regexp"
+	"cmp"
+	"strconv"
 	"strings"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/internal/operators/timeline"
+	"github.com/payhub/payhub/hub/internal/operators/words"
 )
 
-// sentences are the console's English texts for doubts and breaks, by kind, cause and form. A test keeps them equal.
-var sentences = map[string]string{
-	"doubts":                       "The payment of {amount} cannot end without an operator.",
-	"doubts.OUTCOME_UNKNOWN":       "{place} has not confirmed the {operation} of {amount}, so it may or may not have happened.",
-	"doubts.OUTCOME_UNKNOWN.short": "It is not known whether the payment of {amount} was made.",
-	"doubts.PAID_TWICE": "A payout of {amount} was paid twice: a rail had rejected " +
-		"the first attempt, and then paid it too.",
-	"doubts.JOURNAL_UNREADABLE":    "The record of a payment of {amount} cannot be read. Contact your administrator.",
-	"doubts.POSSIBLE_DUPLICATE":    "This payment of {amount} may be the same money as another payment.",
-	"doubts.DECISION_CONTRADICTED": "An operator recorded a payment of {amount} as paid, but {place} denies that.",
-	"doubts.DECISION_CONTRADICTED.short": "An operator recorded a payment of {amount} as paid, " +
-		"but its provider or account system denies that.",
-	"doubts.POSTING_REJECTED":       "{place} keeps rejecting the {operation} that a payment of {amount} needs.",
-	"doubts.POSTING_REJECTED.short": "An account system keeps rejecting a posting that a payment of {amount} needs.",
-	"doubts.BLOCKED":                "A payment of {amount} cannot continue until an administrator acts.",
-	"doubts.FLOW_STOPPED":           "The flow of a payment of {amount} stopped while its money was on the way.",
-	"breaks.missing-in-hub.in": "The statement of {place} for {date} shows {amount} " +
-		"coming in, and payhub has no such payment.",
-	"breaks.missing-in-hub.out": "The statement of {place} for {date} shows {amount} " +
-		"going out, and payhub has no such payment.",
-	"breaks.missing-in-hub.statement": "The statement of {place} for {date} has a row of {amount}, and payhub has no such payment.",
-	"breaks.missing-in-hub.books": "The books of {place} for {date} have a posting " +
-		"of {amount}, and payhub has no such payment.",
-	"breaks.missing-in-statement": "payhub has recorded {recorded} as paid, but the statement " +
-		"of {place} for {date} does not show it.",
-	"breaks.missing-in-books": "payhub has recorded {recorded} as paid, but the " +
-		"books of {place} for {date} do not show it.",
-	"breaks.different-amount.statement": "The statement of {place} for {date} shows {amount}, but the payment was for {recorded}.",
-	"breaks.different-amount.books":     "The books of {place} for {date} show {amount}, but the payment was for {recorded}.",
+// causeNames are the kinds that have one sentence for all causes, with the prefix of their causes' names.
+var causeNames = map[string]string{kindApprovals: "action.kind", kindBreaks: "break"}
+
+// summaryOf chooses the sentence of an item as headlineOf does in the console. A source sets Summary only if the console has no text.
+func summaryOf(item Item) string {
+	names := []string{strings.TrimSuffix(item.Kind+"."+item.Cause, ".")}
+	if causeNames[item.Kind] != "" || item.Kind == kindIncidents {
+		names = append(names, item.Kind)
+	}
+	var keys []string
+	for _, name := range names {
+		if item.Facts.Variant != "" {
+			keys = append(keys, "item."+name+"."+item.Facts.Variant)
+		}
+		if item.Facts.Rows == 1 {
+			keys = append(keys, "item."+name+".one")
+		}
+		keys = append(keys, "item."+name, "item."+name+".short")
+	}
+	return cmp.Or(words.FirstComplete(keys, valuesOf(item)), item.Summary, words.Named("work", item.Kind)+".")
 }
 
-var placeholder = regexp.MustCompile(`\{\w+\}`)
-
-// sentenceOf returns the first sentence for an item's cause whose facts are all known, or else a fallback.
-func sentenceOf(kind string, item Item, fallback string) string {
+// valuesOf has no personal facts, because a viewer gets the summary unmasked.
+func valuesOf(item Item) map[string]string {
 	f := item.Facts
+	var amounts []string
+	for _, a := range item.Amounts {
+		amounts = append(amounts, amountText(a))
+	}
 	values := map[string]string{
-		"{place}": f.Place, "{date}": f.Date, "{recorded}": amountText(f.Recorded),
-		"{operation}": timeline.OperationName(contract.Operation(f.Operation)),
+		"amount": strings.TrimPrefix(strings.Join(amounts, " + "), "-"), "recorded": amountText(f.Recorded),
+		"cause": words.Named(causeNames[item.Kind], item.Cause), "operation": strings.ToLower(words.Named("operation", f.Operation)),
+		"place": f.Place, "date": f.Date, "by": f.By, "client": f.Client, "flow": f.Flow, "step": f.Step,
 	}
-	if len(item.Amounts) > 0 {
-		values["{amount}"] = strings.TrimPrefix(amountText(item.Amounts[0]), "-")
+	if f.Rows > 0 {
+		values["rows"] = strconv.Itoa(f.Rows)
 	}
-	for _, form := range []string{"." + f.Variant, "", ".short"} {
-		sentence, isComplete := sentences[strings.TrimSuffix(kind+"."+item.Cause, ".")+form]
-		sentence = placeholder.ReplaceAllStringFunc(sentence, func(name string) string {
-			isComplete = isComplete && values[name] != ""
-			return values[name]
-		})
-		if isComplete {
-			return sentence
-		}
+	if f.TotalRows > 0 {
+		values["total"] = strconv.Itoa(f.TotalRows)
 	}
-	return fallback
+	return values
 }
 
 func amountText(a contract.Amount) string {

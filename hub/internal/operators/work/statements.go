@@ -2,7 +2,6 @@ package work
 
 import (
 	"context"
-	"fmt"
 
 	"github.com/payhub/payhub/internal/ops"
 )
@@ -14,8 +13,7 @@ func statements(d Dependencies) source {
 		for _, run := range held {
 			item := Item{
 				key: run.ID, Tenant: run.Tenant, Since: run.CreatedAt, Amounts: run.Held.Statement.Totals, About: Subject{Reconciliation: run.ID},
-				Summary: fmt.Sprintf("A statement for %s counts only once it is accepted.", run.Date),
-				Facts:   Facts{Date: run.Date},
+				Facts: Facts{Date: run.Date},
 			}
 			item.propose(post("accept-statement", "Accept the statement", nil, "/api/v1/reconciliations/{id}/accept", run.ID))
 			item.favour("accept-statement")

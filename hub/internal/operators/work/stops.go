@@ -2,7 +2,6 @@ package work
 
 import (
 	"context"
-	"fmt"
 
 	"github.com/payhub/payhub/hub/internal/records/restored"
 )
@@ -18,8 +17,7 @@ func stops(d Dependencies) source {
 			if reason := p.WhyStopped(ctx); reason != "" {
 				items = append(items, Item{
 					key: p.Place.String(), Tenant: p.Tenant, Cause: "ledger",
-					Summary: fmt.Sprintf("The ledger of %s is stopped: %s.", p.Place, reason),
-					Facts:   Facts{Place: p.Place.String(), Personal: Personal{Report: reason}},
+					Facts: Facts{Place: p.Place.String(), Personal: Personal{Report: reason}},
 				})
 			}
 		}
@@ -31,12 +29,10 @@ func stops(d Dependencies) source {
 		case last.OtherLog.Active:
 			items = append(items, Item{
 				key: "engine", Since: last.OtherLog.StoppedAt.UnixMilli(), Cause: "engine",
-				Summary: "The hub pays nothing, because its stores have records that its engine lacks. Run payhub doctor.",
 			})
 		case last.AwaitsRecovery:
 			items = append(items, Item{
 				key: "restore", Since: last.At.UnixMilli(), Cause: "restore",
-				Summary: "The hub was restored, and its payments wait for payhub backup recover.",
 			})
 		}
 		return items, err

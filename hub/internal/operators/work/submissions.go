@@ -19,7 +19,6 @@ const submissionRoute = "/api/v1/submissions/{tenant}/{rail}/{id}"
 // submissions are those that are IN_DOUBT.
 func submissions(d Dependencies) source {
 	return source{kind: "submissions", list: fromSubmissions(d.Submissions, func(_ context.Context, s submission.Summary, item *Item) bool {
-		item.Summary = fmt.Sprintf("The outcome of a submission to %s is unknown (payouts: %d).", s.Rail, s.Count)
 		if s.HasFile {
 			item.propose(post("upload-response", "Upload the bank's response", nil, "/api/v1/rails/{tenant}/{rail}/responses", s.Tenant, s.Rail))
 			item.favour("upload-response")
@@ -55,9 +54,7 @@ func files(d Dependencies) source {
 				s.Rail, keys[expired].Setting, keys[expired].Purpose, s.Count)
 		case s.IsUnsent:
 			item.Cause = "unreachable"
-			item.Summary = fmt.Sprintf("A submission cannot be sent, because the connection or login to %s fails (payouts: %d).", s.Rail, s.Count)
 		default:
-			item.Summary = fmt.Sprintf("A file must be downloaded and carried to the portal of %s (payouts: %d).", s.Rail, s.Count)
 			download := post("download", "Download the file", nil, submissionRoute+"/download", s.Tenant, s.Rail, s.ID)
 			download.Effect = "the file counts as sent, so it must then reach the bank exactly once"
 			if !on.Paused(ctx) {
@@ -72,25 +69,15 @@ func files(d Dependencies) source {
 	})}
 }
 
-// describeResponse words the exception of a provider's file.
+// describeResponse completes the exception of a provider's file.
 func describeResponse(item *Item, m ops.Inbound) {
 	var about submission.Exception
 	_ = json.Unmarshal(m.Message.Variables, &about) // Without them, it gets the general sentence.
 	id := m.Source
 	item.Cause, item.About.Rail = "rail."+cmp.Or(about.Cause, "response"), id
 	item.Facts = Facts{Place: id, Rows: about.Count}
-	switch about.Cause {
-	case submission.CauseUnreadable:
-		item.Summary = fmt.Sprintf("A file from %s cannot be fetched, opened or read.", id)
-	case submission.CausePayeeCheck:
-		item.Summary = fmt.Sprintf("The Verification of Payee at %s has not confirmed each name of a file.", id)
-		if len(about.Payments) > 0 {
-			item.About.TransactionID = about.Payments[0]
-			item.Summary = fmt.Sprintf("The Verification of Payee at %s has not confirmed the payee of the payment %s (such rows: %d).",
-				id, about.Payments[0], about.Count)
-		}
-	default:
-		item.Summary = fmt.Sprintf("A response from %s has parts that are unclear, or that fit no payout.", id)
+	if about.Cause == submission.CausePayeeCheck && len(about.Payments) > 0 {
+		item.About.TransactionID = about.Payments[0]
 	}
 }
 

@@ -44,7 +44,6 @@ const alwaysRead = time.Hour
 
 func suspenseItem(t ops.Transfer) Item {
 	item := paymentItem(t)
-	item.Summary = "Money that could not be credited is in a suspense account."
 	item.favour("assign")
 	if isPayeeInSuspense(t.Payment) {
 		item.Facts.Variant, item.Facts.Payee, item.Facts.Typed = payment.PayeeLeg, "", identifier(t.Payee)

@@ -2,7 +2,6 @@ package work
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
 	"github.com/payhub/payhub/internal/auth"
@@ -20,8 +19,7 @@ func tasks(d Dependencies) source {
 func taskItem(ctx context.Context, t ops.UserTask) Item {
 	item := Item{
 		key: decimal(t.Key), About: Subject{Task: t.Key, Instance: t.InstanceKey},
-		Summary: fmt.Sprintf("The task %s of the flow %s waits for a user.", t.ElementID, t.ProcessID),
-		Facts:   Facts{Flow: t.ProcessID, Step: t.ElementID},
+		Facts: Facts{Flow: t.ProcessID, Step: t.ElementID},
 	}
 	if t.State != "CREATED" || !mayComplete(ctx, t) {
 		return item

@@ -27,10 +27,10 @@ func waitItem(w ops.Wait) Item {
 	t := w.Payment.Terms
 	item := Item{
 		key: decimal(w.Instance), Tenant: t.Owner(), Since: w.Since, About: Subject{TransactionID: t.TransactionID, Instance: w.Instance},
-		Summary: "The payment's flow waits for a message, and no timer will end that wait.", Cause: "MESSAGE",
+		Cause: "MESSAGE",
 	}
 	if len(payment.OpenQuestions(w.Payment)) > 0 {
-		item.Summary, item.Cause = "The payment's flow waits for its caller's response, and no timer will end that wait.", "RESPONSE"
+		item.Cause = "RESPONSE"
 	}
 	item.addAmount(t.Amount.Value, t.Amount.Currency)
 	item.propose(post("cancel", "End its flow", nil, "/api/v1/instances/{key}/cancel", item.key))
@@ -39,7 +39,7 @@ func waitItem(w ops.Wait) Item {
 
 // escrowItem describes an item of the kind suspense whose money a flow has left in escrow.
 func escrowItem(item Item, credits []*payment.Leg) Item {
-	item.Summary, item.Cause = "The payment's flow has ended, and its money is still in an escrow account.", "ESCROW"
+	item.Cause = "ESCROW"
 	for _, credit := range credits {
 		item.propose(post("correct:"+credit.ID, "Move it to an account", Body{"leg": credit.ID}, correctRoute, item.key))
 	}

@@ -2,9 +2,6 @@ package work
 
 import (
 	"context"
-	"fmt"
-
-	"github.com/payhub/payhub/hub/internal/clients/webhook"
 )
 
 // webhooks are those whose events do not arrive. An item is as old as its webhook's oldest undelivered event.
@@ -17,11 +14,7 @@ func webhooks(d Dependencies) source {
 		for _, w := range troubled {
 			item := Item{
 				key: w.ID, Tenant: w.Tenant, Since: max(0, w.OldestUndelivered.UnixMilli()), Cause: w.State,
-				Summary: fmt.Sprintf("The receiver of the webhook %s does not accept its events.", w.ID),
-				Facts:   Facts{By: w.CreatedBy, Personal: Personal{Report: w.Problem}},
-			}
-			if w.State == webhook.Paused {
-				item.Summary = fmt.Sprintf("The webhook %s is paused, and gets no events.", w.ID)
+				Facts: Facts{By: w.CreatedBy, Personal: Personal{Report: w.Problem}},
 			}
 			item.propose(post("disable-webhook", "Disable the webhook", nil, "/api/v1/webhooks/{tenant}/{id}/disable", w.Tenant, w.ID))
 			items = append(items, item)

@@ -8,7 +8,11 @@ import (
 	"time"
 )
 
-const trickleInterval = 10 * time.Second
+// The first cycle is quicker, so that the charts have several bars by the time the visitor has opened the console.
+const (
+	firstInterval   = 2 * time.Second
+	trickleInterval = 10 * time.Second
+)
 
 // routine is the cycle of the trickle. Amina collects more than she spends, so the cycle can go on for ever.
 var routine = []order{
@@ -25,13 +29,16 @@ var routine = []order{
 // trickle makes a payment at each interval until ctx ends.
 func trickle(ctx context.Context, c *client, log *slog.Logger) {
 	run := rand.Text()
-	ticker := time.NewTicker(trickleInterval)
+	ticker := time.NewTicker(firstInterval)
 	defer ticker.Stop()
 	for n := 0; ; n++ {
 		select {
 		case <-ctx.Done():
 			return
 		case <-ticker.C:
+		}
+		if n == len(routine)-1 {
+			ticker.Reset(trickleInterval)
 		}
 		o := routine[n%len(routine)]
 		o.amount += fmt.Sprintf(".%02d", n*35%100)

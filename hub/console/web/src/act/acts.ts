@@ -126,7 +126,7 @@ export function sendBack(x: Transfer, held: Suspense): Act {
   };
 }
 
-export const cancel = (instance: string, subject: string, button: 'act.cancel' | 'act.cancel.batch' = 'act.cancel'): Act => ({
+export const cancel = (instance: string, subject: string, button: 'act.cancel' | 'act.cancel.payment' | 'act.cancel.batch' = 'act.cancel'): Act => ({
   title: `${button}.title`, subject, button, dismiss: 'act.cancel.keep', danger: true, path: `/api/v1/instances/${enc(instance)}/cancel`, fields: [],
   body: () => ({}), command: () => ['instance', 'cancel', instance],
 });

@@ -2,7 +2,7 @@
 import type { BatchPreview } from '../api/batches';
 import type { Action } from '../api/types';
 import { hasWarnings, uncheckedPayees } from '../batch/warnings';
-import { money } from '../format';
+import { sumOf } from '../format';
 import { named, t } from '../texts/index.svelte';
 import { explain, type Explanation } from './explain';
 
@@ -49,7 +49,7 @@ export function explanationOf({ action }: Action, batch?: BatchPreview): Explana
   const explanation = explain(action);
   if (batch?.status !== 'HELD') return explanation;
   const all = action.kind === 'approve-batch' && (batch.draft || !batch.retryOf);
-  const amount = batch.totals.map(x => money((all ? x.all : x.new).amount, x.all.currency)).join(' + ');
+  const amount = sumOf(batch.totals.map(x => (all ? x.all : x.new)));
   const risks = [...(hasWarnings(batch) ? [t('effect.warnings')] : []), ...uncheckedPayees(batch)].map(text => ({ text }));
   return { ...explanation, outcome: t(all ? 'effect.approve-batch' : 'effect.approve-new-rows', { amount }), risks: [...explanation.risks, ...risks] };
 }

@@ -1220,7 +1220,7 @@ export interface paths {
         };
         /**
          * List the debits and credits of an account in a built-in ledger
-         * @description For operators only. Oldest first.
+         * @description For operators only.
          */
         get: operations["listEntries"];
         put?: never;
@@ -3060,6 +3060,8 @@ export interface components {
         Whereabouts: {
             /** @description the credits that still have some of the money */
             held: components["schemas"]["MoneyPart"][];
+            /** @description what rails have paid out, less their returns */
+            paidOut?: components["schemas"]["MoneyPart"][];
             /** @description the receivables */
             owed: components["schemas"]["MoneyPart"][];
             /** @description the payments that have drawn on it or that its grants have paid, and those that have drawn on one of them */
@@ -3087,6 +3089,8 @@ export interface components {
             tenantId: string;
             /** @description the holder's or the debtor's */
             account?: string;
+            /** @description set for money that was paid out */
+            rail?: string;
             amount: components["schemas"]["Amount"];
         };
         Receivable: {
@@ -3190,17 +3194,32 @@ export interface components {
             timeline: {
                 at: components["schemas"]["Time"];
                 /** @enum {string} */
-                kind: "request" | "step" | "operation" | "incident" | "action" | "outcome" | "delivery" | "wait";
+                kind: "request" | "step" | "operation" | "incident" | "action" | "outcome" | "sequel" | "delivery" | "wait";
                 /** @description in English, for display only */
                 text: string;
                 /** @description what a provider, a worker or an operator has written; absent for a viewer */
                 detail?: string;
+                /** @description what follows a wait, and who must act; in English, for display only */
+                next?: string;
+                /** @description the keys of text and next in the console's catalogue, and their values; these may change with a release */
+                wording?: {
+                    text: string;
+                    next?: string;
+                    values?: {
+                        [key: string]: string;
+                    };
+                };
+                /** @description the cause of a rejection or a doubt */
+                code?: string;
+                amount?: components["schemas"]["Amount"];
                 /** @description the caller or the operator */
                 by?: string;
-                /** @description the id of the request or the webhook, or a receipt */
+                /** @description the id of the request, the webhook or a later payment, or a receipt */
                 reference?: string;
+                /** @description how long a step has waited, in ms */
+                took?: number;
                 until?: components["schemas"]["Time"];
-                /** @description set if the entry stands for several equal ones */
+                /** @description set if the entry stands for several equal ones, or for several attempts */
                 times?: number;
             }[];
             /** @description as in /v1, for the staff of the flow's tenant; a viewer gets no message */
@@ -4847,6 +4866,13 @@ export interface components {
             balance: components["schemas"]["SignedAmount"];
             /** @description the grant that has moved the money, or whose money a correction has taken back */
             grant?: string;
+            /** @description it names only the parties whose account this is not, by name or else by identifier */
+            payment?: {
+                transactionId: string;
+                kind: string;
+                payerName?: string;
+                payeeName?: string;
+            };
         };
         SignedAmount: {
             /** @description a decimal number, which may be negative */
@@ -4985,8 +5011,8 @@ export interface operations {
     overview: {
         parameters: {
             query?: {
-                /** @description the period of volumes, in steps of 5 minutes, 1 hour, 6 hours or 1 day (UTC) */
-                period?: "1h" | "24h" | "7d" | "30d";
+                /** @description the period of volumes, in steps of 5 seconds, 5 minutes, 1 hour, 6 hours or 1 day (UTC); 5m is rejected if it has over 5,000 payments */
+                period?: "5m" | "1h" | "24h" | "7d" | "30d";
                 /** @description count only what belongs to this tenant */
                 tenant?: string;
             };
@@ -5069,8 +5095,8 @@ export interface operations {
     showMoney: {
         parameters: {
             query?: {
-                /** @description in steps of 5 minutes, 1 hour, 6 hours or 1 day (UTC) */
-                period?: "1h" | "24h" | "7d" | "30d";
+                /** @description in steps of 5 seconds, 5 minutes, 1 hour, 6 hours or 1 day (UTC); 5m is rejected if it has over 5,000 payments */
+                period?: "5m" | "1h" | "24h" | "7d" | "30d";
                 /** @description count only this tenant's accounts */
                 tenant?: string;
             };
@@ -7531,6 +7557,12 @@ export interface operations {
     listEntries: {
         parameters: {
             query?: {
+                /** @description desc is newest first */
+                order?: "asc" | "desc";
+                /** @description at or after this time or UTC date */
+                from?: string;
+                /** @description before this time or UTC date */
+                to?: string;
                 /** @description the cursor in the previous page's next */
                 after?: components["parameters"]["After"];
                 /** @description page size, 1 to 1000; default 50 */

@@ -89,13 +89,14 @@
 
 <Answer of={about} lines={8}>
   {#snippet children({ detail })}
-    {#if (open.length && !known) || timers.length || detail.subscriptions.length || detail.jobs.length || tasks.data?.length}
+    {@const jobs = known ? [] : detail.jobs.filter(j => j.retries > 0)}
+    {#if (open.length && !known) || timers.length || detail.subscriptions.length || jobs.length || tasks.data?.length}
       <ul class="waits" aria-label={t('flow.waits')}>
         {#each known ? [] : open as i (i.incidentKey)}
           <li class="bad"><span class="wrap"><strong>{t('flow.incident', { name: name(i.elementId) })}</strong> {i.errorMessage}</span>{#if resolve}<button type="button" onclick={() => resolve(i)}>{t('act.incident')}</button>{/if}</li>
         {/each}
-        {#each detail.jobs.filter(j => j.retries > 0) as j (j.jobKey)}
-          <li><span class="wrap"><strong>{name(j.elementId)}</strong> {#if known}{t('flow.job.running')}{:else}{j.worker && (j.deadline ?? 0) > clockNow() ? t('flow.job.leased', { worker: j.worker }) : t('flow.job.open', { type: j.type })}{j.errorMessage ? ' ' + t('flow.job.last', { error: j.errorMessage }) : ''}{/if}</span></li>
+        {#each jobs as j (j.jobKey)}
+          <li><span class="wrap"><strong>{name(j.elementId)}</strong> {j.worker && (j.deadline ?? 0) > clockNow() ? t('flow.job.leased', { worker: j.worker }) : t('flow.job.open', { type: j.type })}{j.errorMessage ? ' ' + t('flow.job.last', { error: j.errorMessage }) : ''}</span></li>
         {/each}
         {#each tasks.data ?? [] as task (task.userTaskKey)}
           <li><span class="wrap"><strong>{name(task.elementId)}</strong> {t('flow.task')}</span><a class="button" href={to('/tasks/' + task.userTaskKey)}>{t('flow.task.open')}</a></li>
@@ -117,7 +118,7 @@
         <button type="button" onclick={stopMoving}>{t('cancel')}</button>
       </div>
     {/if}
-    <div class="flow">
+    <div class="flow" class:known>
       <div class="picture">
         <Diagram definition={detail.processDefinitionKey} {marks} {signs} label={t('flow.label', { process: words(detail.processDefinitionId), places: [...standing.active.keys()].map(name).join(', ') || t('flow.over') })} ready={m => { model = m; }} reveal={near} {picked}>
           {#snippet tool()}{#if move && detail.state === 'ACTIVE' && chosen === undefined && there.length}<button type="button" aria-pressed={moving} onclick={() => (moving ? stopMoving() : (moving = true))}>{t('flow.move')}</button>{/if}{/snippet}
@@ -150,6 +151,9 @@
   .moving select { max-width: 14rem; }
   .flow { display: grid; grid-template-columns: minmax(0, 1fr) 19rem; height: 34rem; }
   .flow > :global(ol) { border-left: 1px solid var(--line); }
+  /* A payment's page has its timeline above, so the diagram gets the whole width. */
+  .known { grid-template-columns: minmax(0, 1fr); grid-template-rows: 32rem auto; height: auto; }
+  .known > :global(ol) { border-left: 0; border-top: 1px solid var(--line); max-height: 11rem; }
   .slider { display: grid; grid-template-columns: auto minmax(0, 1fr) auto auto; gap: .75rem; align-items: center; padding: .6rem 1rem; border-top: 1px solid var(--line); }
   .slider label { font-size: var(--s); color: var(--soft); }
   input { width: 100%; }
@@ -157,6 +161,7 @@
   summary { padding: .7rem 1rem; cursor: pointer; font-weight: 600; }
   @media (max-width: 64rem) {
     .flow { grid-template-columns: minmax(0, 1fr); height: auto; }
+    .known { grid-template-rows: none; }
     .picture { height: 18rem; }
     .flow > :global(ol) { border-left: 0; border-top: 1px solid var(--line); max-height: 20rem; }
   }

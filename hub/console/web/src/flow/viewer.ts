@@ -36,8 +36,8 @@ interface Canvas {
 /** The colours of the drawing follow the page's. */
 const colours = { defaultFillColor: 'var(--card)', defaultStrokeColor: 'var(--edge)', defaultLabelColor: 'var(--text)' };
 
-/** The initial zoom, at which labels are 11 to 12 px high. */
-const readable = 1;
+/** A diagram is shown whole down to this zoom, at which labels are 9 px high. A larger one begins at its start, at full size. */
+const readable = 0.75;
 const margin = 40;
 
 export class Drawing {
@@ -71,7 +71,8 @@ export class Drawing {
       }
     }
     model.places = model.places.filter(id => !behind.has(id));
-    this.#view(readable, this.#registry.getAll().find(s => s.type === 'bpmn:StartEvent'));
+    const fitting = this.#fitting();
+    this.#view(fitting >= readable ? fitting : 1, this.#registry.getAll().find(s => s.type === 'bpmn:StartEvent'));
     return model;
   }
 

@@ -1,12 +1,16 @@
 <script lang="ts">
-  import * as payhub from '../api/payhub';
-  import { load } from '../load.svelte';
+  // The past of a payment. Its page shows the current waits at the top.
+  import type { Schemas } from '../api/types';
+  import { duration, money } from '../format';
+  import type { Loaded } from '../load.svelte';
+  import { reasonOf } from '../reasons';
+  import { part, to } from '../route.svelte';
   import { named, t } from '../texts/index.svelte';
+  import { textOf } from '../timeline';
   import Answer from './Answer.svelte';
   import Time from './Time.svelte';
 
-  let { id }: { id: string } = $props();
-  const story = load(s => payhub.timeline(id, s), c => !!(c.transfers?.some(x => x.processInstanceKey === id) || c.actions), 5000);
+  let { story }: { story: Loaded<Schemas['Timeline']> } = $props();
 </script>
 
 <section class="card" aria-label={t('story')}>
@@ -14,18 +18,21 @@
   <Answer of={story} lines={4}>
     {#snippet children(x)}
       <ol class="small">
-        {#each x.timeline as e, i (i)}
-          <li class:waits={e.kind === 'wait'}>
+        {#each x.timeline.filter(e => e.kind !== 'wait') as e, i (i)}
+          <li class={e.kind}>
             <span class="soft"><Time at={e.at} absolute /></span>
-            <span class="soft">{named('story', e.kind)}</span>
+            <span class="soft kind">{named('story', e.kind)}</span>
             <span class="what wrap">
-              <span lang="en">{e.text}</span>
-              {#if e.times}({t('story.times', { n: e.times })}){/if}
-              {#if e.until}{t('story.until')} <Time at={e.until} absolute />{/if}
-              {#if e.by}{t('story.by', { name: e.by })}{/if}
-              {#if e.reference}<span class="mono soft">[{e.reference}]</span>{/if}
-              {#if e.detail}<span class="soft">{t('item.quoted', { text: e.detail })}</span>{/if}
+              <span class="text">{textOf(e)}</span>
+              {#if e.took}{t('story.took', { time: duration(e.took) })}{/if}
+              {#if e.times}({t(e.kind === 'delivery' ? 'story.attempts' : 'story.times', { n: e.times })}){/if}
+              {#if e.by}<span class="soft">{t('story.by', { name: e.by })}</span>{/if}
+              {#if e.until}<span class="soft">{t('story.again')} <Time at={e.until} absolute /></span>{/if}
+              {#if e.reference && e.kind === 'sequel'}<a class="mono" href={to('/payments/' + part(e.reference))}>{e.reference}</a>
+              {:else if e.reference}<span class="mono soft">[{e.reference}]</span>{/if}
+              {#if e.detail}<span class="soft">{t('item.quoted', { text: e.detail })}</span>{:else if e.code}<span class="soft">{reasonOf(e.code)}</span>{/if}
             </span>
+            {#if e.amount}<span class="whole">{money(e.amount.amount, e.amount.currency)}</span>{/if}
           </li>
         {/each}
         {#each x.failedStarts ?? [] as start, i (i)}
@@ -40,7 +47,7 @@
 <style>
   ol { padding: .6rem 1rem; }
   li { display: flex; flex-wrap: wrap; gap: 0 .75rem; padding: .2rem 0; }
-  li > :nth-child(2) { min-width: 5rem; }
+  .kind { min-width: 5rem; }
   .what { flex: 1 1 16rem; min-width: 0; }
-  .waits { font-weight: 600; }
+  .outcome .text, .sequel .text { font-weight: 600; }
 </style>

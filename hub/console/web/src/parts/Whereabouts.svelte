@@ -48,8 +48,14 @@
     {#if undoable}<ActButton act={undo(id, subject)} done={found.again}>{t('draw.undo')}</ActButton>{/if}
   </header>
   <Answer of={found} lines={1}>
-    {#snippet children({ held, owed, linked })}
+    {#snippet children({ held, paidOut = [], owed, linked })}
       <ul>
+        {#each paidOut as p, i (i)}
+          <li class="wrap">
+            {t('whereabouts.paidOut', { amount: money(p.amount.amount, p.amount.currency), rail: p.rail ?? '' })}
+            <span class="soft small">{hasComeBack(p) ? t('legs.back.payee') : named('legs.role', p.role)} · {p.tenantId}</span>
+          </li>
+        {/each}
         {#each held as p, i (i)}
           <li class="row">
             {@render holding(p, 'whereabouts.has')}
@@ -63,7 +69,7 @@
             <ActButton act={writeOff(target(p))} done={found.again}>{t('draw.write-off')}</ActButton>
           </li>
         {/each}
-        {#if !held.length && !owed.length}<li class="soft">{t('whereabouts.none')}</li>{/if}
+        {#if !held.length && !paidOut.length && !owed.length}<li class="soft">{t('whereabouts.none')}</li>{/if}
       </ul>
       {#if linked.length}
         <h3>{t('whereabouts.linked')}</h3>

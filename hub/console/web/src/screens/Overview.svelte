@@ -18,7 +18,7 @@
   import WorkList from '../work/WorkList.svelte';
 
   let { work }: Given = $props();
-  const periods = ['1h', '24h', '7d', '30d'] as const;
+  const periods = ['5m', '1h', '24h', '7d', '30d'] as const;
   const chosen = $derived(periods.find(p => p === route.query.get('period')));
   const tenant = $derived(route.query.get('tenant') ?? '');
   const tenants = load(finance.tenants);
@@ -26,7 +26,10 @@
   const period = $derived(chosen ?? found.data?.period ?? '24h');
   const cluster = load(async s => (may('GET /api/v1/cluster') ? payhub.cluster(s) : undefined), () => false, 10_000);
 
-  /** Without a choice, the period is the last hour if that has all payments of the last day. */
+  /** The last minutes are counted from the payments on each request. */
+  const fewPayments = 200;
+
+  /** Without a choice, the period is the shortest one that has all payments of the last day. */
   async function readOverview(s: AbortSignal): Promise<Overview & { period: string }> {
     const read = async (period: string) => ({ ...await payhub.overview(period, tenant, s), period });
     if (chosen) return read(chosen);
@@ -34,7 +37,10 @@
     const day = await read('24h');
     if (!ended(day) || day.volumes.points.slice(0, -2).some(p => p.committed + p.aborted)) return day;
     const hour = await read('1h');
-    return ended(hour) >= ended(day) ? hour : day;
+    if (ended(hour) < ended(day)) return day;
+    if (ended(hour) > fewPayments || hour.volumes.points.slice(0, -2).some(p => p.committed + p.aborted)) return hour;
+    const minutes = await read('5m').catch(() => hour); // Other tenants may have too many payments for it.
+    return ended(minutes) >= ended(hour) ? minutes : hour;
   }
 
   const store = $derived(cluster.data?.exporters.find(e => e.exporterId === 'operations-store'));
@@ -57,11 +63,13 @@
     <div class="stack">
       <Volumes volumes={o.volumes} />
 
-      <div class="two">
+      <div class:two={period !== '5m'}>
+        {#if period !== '5m'}<!-- The chart above then has shorter steps. -->
         <section class="card"><header><h2>{t('overview.rate')}</h2><span class="soft small">{t('overview.hour')}</span></header>
           <Bars bars={o.minutes.map(m => ({ time: clock(m.at).slice(0, 5), values: [m.started], title: count(m.started) }))} series={[{ name: t('overview.rate'), colour: 'var(--press)' }]}
             label={t('overview.rate.label', { n: count(o.minutes.reduce((n, m) => n + m.started, 0)), high: count(Math.max(0, ...o.minutes.map(m => m.started))) })} />
         </section>
+        {/if}
         <section class="card"><header><h2>{t('overview.payments')}</h2><span class="soft small">{t('overview.payments.when')}</span></header>
           <table><tbody>
             {#each ['IN_DOUBT', 'RECEIVED', 'RESERVED', 'COMMITTED', 'ABORTED'] as const as s (s)}
@@ -85,7 +93,7 @@
   h1 { margin-right: auto; }
   select { width: auto; }
   .two { display: grid; grid-template-columns: minmax(0, 3fr) minmax(0, 2fr); gap: 1rem; }
-  .two td { padding-block: .42rem; font-weight: 600; }
+  td { padding-block: .42rem; font-weight: 600; }
   .numbers { display: grid; grid-template-columns: repeat(4, minmax(0, 1fr)); }
   .numbers div { padding: .8rem 1rem; }
   .numbers div + div { border-left: 1px solid var(--line); }

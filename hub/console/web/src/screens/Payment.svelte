@@ -17,6 +17,7 @@
   import Id from '../parts/Id.svelte';
   import Journal from '../parts/Journal.svelte';
   import PaymentTimeline from '../parts/PaymentTimeline.svelte';
+  import PaymentWaits from '../parts/PaymentWaits.svelte';
   import Refunds from '../parts/Refunds.svelte';
   import Returns from '../parts/Returns.svelte';
   import SuspenseActions from '../parts/SuspenseActions.svelte';
@@ -32,6 +33,12 @@
   let { id }: { id: string } = $props();
   const payment = load(s => payhub.transfer(id, s), c => !!(c.transfers?.some(x => x.transactionId === id || x.processInstanceKey === id) || c.incidents || c.actions), 5000);
   const record = load(s => payhub.record(id, s), c => !!(c.transfers || c.actions), 5000);
+  const story = load(s => payhub.timeline(id, s), c => !!(c.transfers || c.incidents || c.actions), 5000);
+  /** The box with the reason has these already. */
+  const explained = ['entry.wait.incident', 'entry.wait.doubt'];
+  const waits = $derived(story.data?.timeline.filter(e => e.kind === 'wait' && !explained.includes(e.wording?.text ?? '')) ?? []);
+  /** Nothing of a scheduled payment is under way, so stopping its flow cancels it. */
+  const stop = $derived(waits.some(e => e.wording?.text === 'entry.wait.scheduled') ? 'act.cancel.payment' : 'act.cancel');
   /** The state of the refunds that have not ended. */
   const refunding = $derived.by(() => {
     const states = record.data?.refunds.map(r => r.state) ?? [];
@@ -67,7 +74,7 @@
           {#if x.state === 'IN_DOUBT' || pendingOperation(x)}<ActButton class={{ main: x.state === 'IN_DOUBT' && !open(x).length }} data-key="d" aria-keyshortcuts="d" act={decide(x)} done={payment.again}>{t('act.decide')}</ActButton>{/if}
           {#if x.details?.legs?.some(l => l.id === 'payee' && l.role === 'suspense')}<SuspenseActions transfer={x} done={payment.again} />
           {:else if record.data?.refundable}<ActButton act={refund(x, record.data!)} done={() => { payment.again(); record.again(); }}>{t('act.refund')}</ActButton>{/if}
-          {#if runs(x)}<ActButton act={cancel(x.processInstanceKey, subject(x))} done={payment.again}>{t('act.cancel')}</ActButton>{/if}
+          {#if runs(x)}<ActButton act={cancel(x.processInstanceKey, subject(x), stop)} done={payment.again}>{t(stop)}</ActButton>{/if}
         </div>
       </header>
 
@@ -82,6 +89,7 @@
           <Technical texts={[x.reason]} />
         </section>
       {/if}
+      {#if waits.length}<PaymentWaits {waits} />{/if}
       {#if x.late}
         <section class="why" aria-label={t('payment.late')}>
           <h2>{t('payment.late')}</h2>
@@ -150,7 +158,7 @@
       </section>
       {/if}
 
-      {#key x.processInstanceKey}<PaymentTimeline id={x.processInstanceKey} />{/key}
+      <PaymentTimeline {story} />
 
       <section class="card"><header><h2>{t('payment.actions')}</h2></header>
         {#if x.actions.length}<ActionRows actions={x.actions} />{:else}<p class="pad soft">{t('payment.actions.none')}</p>{/if}

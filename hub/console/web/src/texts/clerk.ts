@@ -24,7 +24,6 @@ export const clerkEn = {
   'kind.return': 'Return',
   'kind.assignment': 'Assignment',
   'technical': 'Technical details',
-  'flow.job.running': 'is in progress.',
   'because.amount': 'amount',
   'because.payer': 'payer',
   'because.payee': 'payee',

@@ -17,6 +17,7 @@ export const correctionsEn = {
 
   'whereabouts': 'Where the money is now',
   'whereabouts.has': '{account} has {amount}',
+  'whereabouts.paidOut': '{amount} was paid out through {rail}',
   'whereabouts.owes': '{account} owes {amount}',
   'whereabouts.owed': '{amount}, with no known account',
   'whereabouts.none': 'No account here has or owes money of this payment.',

@@ -5,6 +5,7 @@ import { railsEn } from './rails';
 import { reasonsEn } from './reasons';
 import { statementsEn } from './statements';
 import { correctionsEn } from './corrections';
+import { timelineEn } from './timeline';
 import { workEn } from './work';
 
 export const en = {
@@ -14,6 +15,7 @@ export const en = {
   ...railsEn,
   ...statementsEn,
   ...correctionsEn,
+  ...timelineEn,
   ...workEn,
   'skip': 'Skip to content',
   'menu': 'Menu',
@@ -204,19 +206,6 @@ export const en = {
   'pay': 'Make a payment',
   'apiKeys': 'API keys',
   'webhooks': 'Webhooks',
-  'story': 'Timeline',
-  'story.request': 'Request',
-  'story.step': 'Step',
-  'story.operation': 'Operation',
-  'story.incident': 'Incident',
-  'story.action': 'Operator',
-  'story.outcome': 'Outcome',
-  'story.delivery': 'Notification',
-  'story.wait': 'Now',
-  'story.times': '{n} times',
-  'story.until': 'until',
-  'story.by': 'by {name}',
-  'story.failedStart': 'The start “{name}” has failed ({code}).',
   'callbacks': 'Callbacks',
   'callback.PENDING': 'Pending',
   'callback.RETRYING': 'Retrying',
@@ -573,6 +562,8 @@ export const en = {
   'act.refund.show': 'View refund',
   'act.cancel': 'Stop the flow',
   'act.cancel.title': 'Stop the flow?',
+  'act.cancel.payment': 'Cancel payment',
+  'act.cancel.payment.title': 'Cancel the payment?',
   'act.cancel.batch': 'Cancel batch',
   'act.cancel.batch.title': 'Cancel the batch?',
   'act.cancel.keep': 'Keep running',
@@ -851,6 +842,8 @@ export const en = {
   'accounts.balance': 'Balance',
   'accounts.entries': 'History',
   'accounts.entries.none': 'No money has moved on this account.',
+  'accounts.entries.none.then': 'No money has moved on this account in that period.',
+  'accounts.counterparty': 'Counterparty',
   'accounts.available': 'Available',
   'accounts.alias': 'Alias',
   'accounts.alias.type': 'Type of alias',
@@ -871,6 +864,7 @@ export const en = {
 
   'volumes': 'Volume',
   'volumes.period': 'Period',
+  'volumes.5m': 'Last 5 minutes',
   'volumes.1h': 'Last hour',
   'volumes.24h': 'Last 24 hours',
   'volumes.7d': 'Last 7 days',

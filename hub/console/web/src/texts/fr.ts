@@ -6,6 +6,7 @@ import { railsFr } from './fr/rails';
 import { reasonsFr } from './fr/reasons';
 import { statementsFr } from './fr/statements';
 import { correctionsFr } from './fr/corrections';
+import { timelineFr } from './fr/timeline';
 import { workFr } from './fr/work';
 
 export const fr: Texts = {
@@ -15,6 +16,7 @@ export const fr: Texts = {
   ...railsFr,
   ...statementsFr,
   ...correctionsFr,
+  ...timelineFr,
   ...workFr,
   'skip': 'Aller au contenu',
   'menu': 'Menu',
@@ -205,19 +207,6 @@ export const fr: Texts = {
   'pay': 'Faire un paiement',
   'apiKeys': 'Clés d’API',
   'webhooks': 'Webhooks',
-  'story': 'Chronologie',
-  'story.request': 'Demande',
-  'story.step': 'Étape',
-  'story.operation': 'Opération',
-  'story.incident': 'Incident',
-  'story.action': 'Opérateur',
-  'story.outcome': 'Issue',
-  'story.delivery': 'Notification',
-  'story.wait': 'En cours',
-  'story.times': '{n} fois',
-  'story.until': 'jusqu’au',
-  'story.by': 'par {name}',
-  'story.failedStart': 'Le lancement « {name} » a échoué ({code}).',
   'callbacks': 'Notifications (callbacks)',
   'callback.PENDING': 'En attente',
   'callback.RETRYING': 'Nouvel essai prévu',
@@ -574,6 +563,8 @@ export const fr: Texts = {
   'act.refund.show': 'Voir le remboursement',
   'act.cancel': 'Arrêter le flux',
   'act.cancel.title': 'Arrêter le flux ?',
+  'act.cancel.payment': 'Annuler le paiement',
+  'act.cancel.payment.title': 'Annuler le paiement ?',
   'act.cancel.batch': 'Annuler le lot',
   'act.cancel.batch.title': 'Annuler le lot ?',
   'act.cancel.keep': 'Laisser en cours',
@@ -852,6 +843,8 @@ export const fr: Texts = {
   'accounts.balance': 'Solde',
   'accounts.entries': 'Historique',
   'accounts.entries.none': 'Aucun mouvement sur ce compte.',
+  'accounts.entries.none.then': 'Aucun mouvement sur ce compte pendant cette période.',
+  'accounts.counterparty': 'Contrepartie',
   'accounts.available': 'Disponible',
   'accounts.alias': 'Alias',
   'accounts.alias.type': 'Type d’alias',
@@ -872,6 +865,7 @@ export const fr: Texts = {
 
   'volumes': 'Volume',
   'volumes.period': 'Période',
+  'volumes.5m': '5 dernières minutes',
   'volumes.1h': 'Dernière heure',
   'volumes.24h': '24 dernières heures',
   'volumes.7d': '7 derniers jours',

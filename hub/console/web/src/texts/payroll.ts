@@ -178,6 +178,6 @@ export const payrollEn = {
   'money.suspense.left': '{amount} has left suspense',
   'action.requested.movements': 'What was requested',
   'action.requested': 'Requested by {by}: {reason}',
-  'effect.approve-batch': 'Every row is paid, duplicates included: {amount}.',
-  'effect.approve-new-rows': 'The new rows are paid, currently {amount}.',
+  'effect.approve-batch': 'Once this is approved, every row will be paid, duplicates included: {amount} in all.',
+  'effect.approve-new-rows': 'Once this is approved, the rows that are no duplicates will be paid: {amount} in all.',
 };

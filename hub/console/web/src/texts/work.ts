@@ -1,5 +1,5 @@
 // The texts of the list of work. An item gets the first text of its kind and cause whose {names} all have a value,
-// or else payhub’s own English sentence.
+// or else payhub’s own English sentence. `npm run build` gives the server these texts for an item’s summary.
 export const workEn = {
   'work.kind': 'Kind of work',
   'work.kinds': 'All kinds',
@@ -37,6 +37,7 @@ export const workEn = {
   'item.doubts.POSTING_REJECTED': '{place} keeps rejecting the {operation} that a payment of {amount} needs.',
   'item.doubts.POSTING_REJECTED.short': 'An account system keeps rejecting a posting that a payment of {amount} needs.',
   'item.doubts.BLOCKED': 'A payment of {amount} cannot continue until an administrator acts.',
+  'item.doubts.BLOCKED.late-refund': 'A rail has paid a refund of {amount} that it had rejected, after other payments had taken its money.',
   'item.doubts.FLOW_STOPPED': 'The flow of a payment of {amount} stopped while its money was on the way.',
   'item.exceptions.orphaned': 'A message about {amount} matches no payment.',
   'item.exceptions.orphaned.short': 'A message matches no payment.',
@@ -80,6 +81,7 @@ export const workEn = {
   'item.railsPaused.operator': '{by} has paused the rail {place}, so it sends no payouts.',
   'item.railsPaused.itself': 'The rail {place} has paused itself, and sends no payouts.',
   'item.floatsLow': 'Only {amount} is left at {place} for payouts. Top it up at the provider.',
+  'item.floatsLow.waiting': 'Payments for {amount} wait at {place}, which reports a lack of float, a limit or a missing role.',
   'item.stops.ledger': 'The ledger of {place} has lost entries, and its payments wait for payhub place resume-ledger.',
   'item.stops.engine': 'The hub pays nothing, because its stores have records that its engine lacks. Run payhub doctor.',
   'item.stops.restore': 'The hub was restored, and its payments wait for payhub backup recover.',

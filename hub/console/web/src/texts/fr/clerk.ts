@@ -26,7 +26,6 @@ export const clerkFr: Record<keyof typeof clerkEn, string> = {
   'kind.return': 'Retour',
   'kind.assignment': 'Affectation',
   'technical': 'Détails techniques',
-  'flow.job.running': 'est en cours.',
   'because.amount': 'montant',
   'because.payer': 'payeur',
   'because.payee': 'bénéficiaire',

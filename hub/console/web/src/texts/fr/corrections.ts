@@ -19,6 +19,7 @@ export const correctionsFr: Record<keyof typeof correctionsEn, string> = {
 
   'whereabouts': 'Où sont les fonds',
   'whereabouts.has': '{account} détient {amount}',
+  'whereabouts.paidOut': 'Versé par {rail} : {amount}',
   'whereabouts.owes': '{account} doit {amount}',
   'whereabouts.owed': '{amount}, sans compte connu',
   'whereabouts.none': 'Aucun compte ici ne détient ni ne doit de fonds de ce paiement.',

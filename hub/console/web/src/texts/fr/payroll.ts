@@ -180,6 +180,6 @@ export const payrollFr: Record<keyof typeof payrollEn, string> = {
   'money.suspense.left': '{amount} sortis du compte d’attente',
   'action.requested.movements': 'Mouvements demandés',
   'action.requested': 'Demandé par {by} : {reason}',
-  'effect.approve-batch': 'Toutes les lignes sont payées, doublons compris : {amount}.',
-  'effect.approve-new-rows': 'Les nouvelles lignes sont payées, soit actuellement {amount}.',
+  'effect.approve-batch': 'Après l’approbation, toutes les lignes seront payées, doublons compris : {amount} au total.',
+  'effect.approve-new-rows': 'Après l’approbation, les lignes qui ne sont pas des doublons seront payées : {amount} au total.',
 };
