@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"time"
 
@@ -93,13 +94,28 @@ func (o *roster) heard(state *nodepb.NodeState) {
 		o.states[state.GetServerId()] = state
 	}
 	o.mu.Unlock()
-	for _, l := range state.GetLeaderships() {
-		if !o.r.isForeign(state.GetServerId()) {
-			o.r.learn(l.GetPartition(), leadership{l.GetTerm(), l.GetServerId()})
-		}
-	}
+	o.learnLeaders(state)
 	if news {
 		o.r.topologyChanged()
+	}
+}
+
+func (o *roster) learnLeaders(state *nodepb.NodeState) {
+	if o.r.isForeign(state.GetServerId()) {
+		return
+	}
+	for _, l := range state.GetLeaderships() {
+		o.r.learn(l.GetPartition(), leadership{l.GetTerm(), l.GetServerId()})
+	}
+}
+
+// relearnLeaders repeats the last announcement of each peer.
+func (o *roster) relearnLeaders() {
+	o.mu.Lock()
+	states := slices.Collect(maps.Values(o.states))
+	o.mu.Unlock()
+	for _, state := range states {
+		o.learnLeaders(state)
 	}
 }
 

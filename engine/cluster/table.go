@@ -51,6 +51,22 @@ func (t *table) learn(partition int32, news leadership) bool {
 	return true
 }
 
+// forget removes the entries that match, so that lower terms count again, and returns them.
+func (t *table) forget(matches func(leadership) bool) map[int32]leadership {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	kept, removed := map[int32]leadership{}, map[int32]leadership{}
+	for partition, l := range t.all() {
+		if matches(l) {
+			removed[partition] = l
+		} else {
+			kept[partition] = l
+		}
+	}
+	t.replace(kept)
+	return removed
+}
+
 // wake signals a change although the leaders are the same.
 func (t *table) wake() {
 	t.mu.Lock()

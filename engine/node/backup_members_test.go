@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/payhub/payhub/engine/backup"
+	"github.com/payhub/payhub/engine/cluster"
 )
 
 // Node 0 was replaced by node 3, whose engine.clusterSize differs. It is started again by mistake, with the old cluster's data.
@@ -41,5 +42,35 @@ func TestARestoredClusterHasTheMembersOfItsTarget(t *testing.T) {
 	}
 	if _, err := backup.Restore(t.Context(), store, 7, backup.Target{Data: t.TempDir(), Members: members, Size: 3, Factor: 3}, 0); err == nil {
 		t.Errorf("node 0 is restored as one of %v", members)
+	}
+}
+
+// The gateway runs through the restore. It knows the lost cluster's terms, which are higher than the new ones, and spreads them by gossip.
+func TestAGatewayFollowsARestoredCluster(t *testing.T) {
+	store := backup.Folder(filepath.Join(t.TempDir(), "store"))
+	w := newWorld(t, shape{nodes: 2, partitions: 1, factor: 1, change: func(c *Config) { c.Backups.Store = store }})
+	w.deploy(w.node(0))
+	backUp(t, w.node(0), 7)
+	var gossipAddress string
+	survivor := w.gateway(func(c *GatewayConfig) { gossipAddress = c.Network.GossipSockets.Addr() })
+	const highTerm = 100
+	lostLeader := w.node(0).self().ServerID()
+	survivor.tell("leader.1", highTerm, []byte(lostLeader))
+	survivor.Router().Announced(1, highTerm, lostLeader)
+	w.stop(0, 1)
+
+	for id := range int32(2) {
+		w.loseDisk(id)
+		restore(t, store, 7, backup.Target{Data: w.data(id), Node: id, Size: 2, Factor: 1})
+	}
+	w.known = []string{gossipAddress}
+	w.start(0, 1)
+	routers := map[string]*cluster.Router{"node 1": w.node(1).Router(), "the old gateway": survivor.Router()}
+	routers["a new gateway"] = w.gateway(nil).Router()
+	for name, router := range routers {
+		w.waitFor(name+" reaches the new leader", func() error {
+			_, err := createAt(t.Context(), router, 1)
+			return err
+		})
 	}
 }

@@ -6,7 +6,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"github.com/payhub/payhub/engine/backup"
 	"github.com/payhub/payhub/engine/cluster/placement"
@@ -42,19 +41,14 @@ func (n *Node) predatesRestore(c *placement.Configuration) bool {
 	return n.backups.restored != nil && c.Version < n.backups.restored.ConfigurationVersion
 }
 
-// isOfLostCluster reports whether a server is a node that the restored cluster does not have. The terms of the lost cluster may be
-// higher than the new ones, so such a node would get the commands in place of the real leader.
-func (n *Node) isOfLostCluster(server string) bool {
-	if n.backups.restored == nil {
-		return false
-	}
-	isServers := func(node int32) bool { return strings.HasPrefix(server, placement.ServerID(node, "")) }
-	c := n.configuration()
-	if c == nil {
-		return !slices.ContainsFunc(n.founderIDs(), isServers)
-	}
-	return !slices.ContainsFunc(c.Members, func(m placement.Member) bool { return isServers(m.Node) })
+// isOfLostCluster reports whether a server is missing from a cluster that was restored or recovered. The terms of the lost cluster may be
+// higher than the new ones, so such a server would get the commands in place of the real leader.
+func isOfLostCluster(c *placement.Configuration, server string) bool {
+	return followsLoss(c) && !slices.ContainsFunc(c.Members, func(m placement.Member) bool { return m.ServerID() == server })
 }
+
+// followsLoss reports whether a cluster was ever restored or recovered. c may be nil.
+func followsLoss(c *placement.Configuration) bool { return c != nil && c.Version >= placement.Lineage }
 
 // restoredFrom is what all nodes of a cluster that is formed must have been restored from; "": they are new.
 func (n *Node) restoredFrom() string {

@@ -213,6 +213,13 @@ func (c *company) configured(now *placement.Configuration) {
 	})
 }
 
+// reviewLeaders drops the leaders of a lost cluster that were announced before this configuration was in force.
+func (c *company) reviewLeaders(now *placement.Configuration) {
+	if followsLoss(now) {
+		c.router.ReviewLeaders()
+	}
+}
+
 // goodbye bounds the time that telling others of this node's end may take.
 const goodbye = time.Second
 

@@ -88,6 +88,7 @@ func (n *Node) adopt(c *placement.Configuration) error {
 // spread tells the router and the other nodes what the configuration is.
 func (n *Node) spread(c *placement.Configuration) {
 	n.configured(c)
+	n.reviewLeaders(c)
 	n.tell(configurationFact, uint64(c.Version), c.Encode())
 }
 

@@ -40,7 +40,7 @@ func (n *Node) introduce() {
 		ClusterID: n.config.Cluster.ID, GRPCAddress: n.config.GRPCAddress,
 	}
 	n.router = cluster.NewRouter(n.routing())
-	n.router.IgnoreLeaders(n.isOfLostCluster)
+	n.router.IgnoreLeaders(func(server string) bool { return isOfLostCluster(n.configuration(), server) })
 }
 
 // connect opens the connections to other nodes and joins gossip.

@@ -60,6 +60,7 @@ func OpenGateway(ctx context.Context, c GatewayConfig) (*Gateway, error) {
 		ClusterID: c.ClusterID, NodeID: cluster.NoNode, ServerID: g.self.ServerID(), Version: c.Program.Zeebe, Logger: c.Logger,
 		Peers: g.peers, Dial: func(ctx context.Context, server string) (net.Conn, error) { return g.link.DialRPC(ctx, server) },
 	})
+	g.router.IgnoreLeaders(func(server string) bool { return isOfLostCluster(g.known.Load(), server) })
 	err := g.join(ctx, entry{network: c.Network, program: c.Program, configured: g.heard, fatal: c.Fatal})
 	if err == nil {
 		err = g.awaitConfiguration(ctx)
@@ -82,6 +83,7 @@ func (g *Gateway) heard(version uint64, document []byte) {
 	}
 	g.configured(c)
 	g.known.Store(c)
+	g.reviewLeaders(c)
 	wake(g.changed)
 }
 
