@@ -92,6 +92,9 @@ func (x examiner) examine(ctx context.Context, cluster *backoffice.Cluster) back
 	for _, finding := range doctor.Examine(f) {
 		diagnosis.Findings = append(diagnosis.Findings, backoffice.DoctorFinding(finding))
 	}
+	for _, advice := range doctor.Advise(f.Config) {
+		diagnosis.Advice = append(diagnosis.Advice, backoffice.DoctorAdvice(advice))
+	}
 	for _, e := range doctor.Expiries(f) {
 		diagnosis.Expiries = append(diagnosis.Expiries, backoffice.Expiry{
 			Kind: e.Kind, Name: e.Name, Failing: e.Problem != nil,

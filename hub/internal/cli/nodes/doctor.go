@@ -18,7 +18,7 @@ func DoctorCommand(a *kit.App) *cobra.Command {
 	c := &cobra.Command{
 		Use: "doctor", Short: "check a running installation, and name each unsafe or missing thing with its fix", Args: kit.NoArguments,
 		Long: "doctor checks the cluster, and the configuration and files of the node at --http-address. It needs a role that may read the\n" +
-			"console for all tenants. It exits with 1 if there is a finding.",
+			"console for all tenants. It exits with 1 if there is a finding. Advice on newer settings does not count as one.",
 		Example: "  payhub doctor\n  payhub doctor --accept node-tls,outbound -o json",
 		RunE: func(c *cobra.Command, _ []string) error {
 			var d backoffice.Diagnosis
@@ -45,5 +45,11 @@ func printDiagnosis(w io.Writer, d backoffice.Diagnosis) {
 	}
 	for _, f := range d.Findings {
 		fmt.Fprintf(w, "%s (%s): %s\n  fix: %s\n", f.Level, f.Check, f.Problem, f.Fix)
+	}
+	for _, a := range d.Advice {
+		fmt.Fprintf(w, "advice (%s): %s\n", a.Setting, a.Reason)
+	}
+	if len(d.Advice) > 0 {
+		fmt.Fprintln(w, "  A new installation has these settings. Read about each, and add it with payhub init DIR --update --enable SETTING.")
 	}
 }

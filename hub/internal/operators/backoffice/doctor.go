@@ -11,6 +11,14 @@ type Diagnosis struct {
 	Findings []DoctorFinding `json:"findings"`
 	// Expiries are the certificates and keys that the node knows, the first to expire first.
 	Expiries []Expiry `json:"expiries,omitempty"`
+	// Advice lists the settings that payhub init turns on, and that this node lacks.
+	Advice []DoctorAdvice `json:"advice,omitempty"`
+}
+
+// DoctorAdvice is a recommended setting. Reason describes what happens without it.
+type DoctorAdvice struct {
+	Setting string `json:"setting"`
+	Reason  string `json:"reason"`
 }
 
 // Expiry is the lifetime of a certificate or a key. Times are in ms since the epoch, and 0 if there is none.

@@ -4245,6 +4245,15 @@ components:
       properties:
         nodeId: {type: integer, description: "the node whose configuration and files were checked"}
         findings: {type: array, description: "errors first", items: {type: object, required: [check, level, problem, fix], properties: {check: {type: string}, level: {type: string, enum: [error, warning]}, problem: {type: string}, fix: {type: string}}}}
+        advice:
+          type: array
+          description: "the settings that payhub init turns on, and that this node lacks"
+          items:
+            type: object
+            required: [setting, reason]
+            properties:
+              setting: {type: string}
+              reason: {type: string, description: "what happens without it"}
         expiries:
           type: array
           description: "certificates and keys, the first to expire first; a signingKey expires at its next rotation"

@@ -3951,6 +3951,12 @@ export interface components {
                 problem: string;
                 fix: string;
             }[];
+            /** @description the settings that payhub init turns on, and that this node lacks */
+            advice?: {
+                setting: string;
+                /** @description what happens without it */
+                reason: string;
+            }[];
             /** @description certificates and keys, the first to expire first; a signingKey expires at its next rotation */
             expiries?: {
                 /** @enum {string} */
