@@ -35,7 +35,9 @@ func (s *site) restoreJobs() (commands []string) {
 	for _, match := range containerArgs.FindAllStringSubmatch(chart.Manifests["payhub/templates/restore.yaml"], -1) {
 		var args []string
 		must(s.t, json.Unmarshal([]byte(match[1]), &args))
-		commands = append(commands, secret.Replace(strings.Join(args, " ")))
+		if args[0] != "idle" { // A placeholder never ends.
+			commands = append(commands, secret.Replace(strings.Join(args, " ")))
+		}
 	}
 	return commands
 }

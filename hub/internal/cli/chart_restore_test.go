@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os/exec"
 	"reflect"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -15,27 +16,50 @@ import (
 
 // podSpec has the placement and the mounts of a pod.
 type podSpec struct {
-	Affinity, Tolerations any
-	NodeSelector          any `yaml:"nodeSelector"`
-	Spread                any `yaml:"topologySpreadConstraints"`
-	Volumes               []any
-	Containers            []struct {
-		Image   string
-		EnvFrom any   `yaml:"envFrom"`
-		Mounts  []any `yaml:"volumeMounts"`
+	Affinity struct {
+		Avoids  any `yaml:"podAntiAffinity"`
+		Follows any `yaml:"podAffinity"`
+	}
+	Tolerations  any
+	NodeSelector any `yaml:"nodeSelector"`
+	Spread       any `yaml:"topologySpreadConstraints"`
+	Volumes      []any
+	Containers   []struct {
+		Image     string
+		Resources any
+		EnvFrom   any   `yaml:"envFrom"`
+		Mounts    []any `yaml:"volumeMounts"`
 	}
 }
 
-func (job podSpec) expectLike(t *testing.T, node podSpec) {
+// expectLike compares a Job with a node. Only a placeholder has the node's placement, and the other Job follows it.
+func (job podSpec) expectLike(t *testing.T, node podSpec, isPlaceholder bool) {
 	t.Helper()
 	parts := func(p podSpec) []any {
 		c := p.Containers[0]
-		return slices.Concat([]any{p.Affinity, p.Spread, p.NodeSelector, p.Tolerations, c.Image, c.EnvFrom}, c.Mounts, p.Volumes)
+		all := slices.Concat([]any{p.NodeSelector, p.Tolerations, c.Image, c.EnvFrom}, c.Mounts, p.Volumes)
+		if isPlaceholder {
+			return append(all, p.Affinity.Avoids, p.Spread, c.Resources)
+		}
+		return all
 	}
 	for _, part := range parts(node) {
 		if part == nil || !slices.ContainsFunc(parts(job), func(own any) bool { return reflect.DeepEqual(own, part) }) {
 			t.Errorf("a Job lacks this part of the nodes' pods: %v", part)
 		}
+	}
+}
+
+// expectOrder checks that a placeholder waits for the one before it, and that a restore runs on the machine of its own.
+func (job podSpec) expectOrder(t *testing.T, node int, isPlaceholder bool) {
+	t.Helper()
+	leader, topology := node, "hostname"
+	if isPlaceholder {
+		leader, topology = node-1, "os"
+	}
+	follows := regexp.MustCompile(fmt.Sprintf(`payhub/job:place-%d-.*topologyKey:kubernetes.io/%s`, leader, topology))
+	if got := fmt.Sprint(job.Affinity.Follows); follows.MatchString(got) != (leader >= 0) {
+		t.Errorf("a Job of node %d follows %s, want %s", node, got, follows)
 	}
 }
 
@@ -57,8 +81,9 @@ func TestTheChartRestoresWithTheValuesOfInit(t *testing.T) {
 			Metadata struct{ Name string }
 			Spec     struct{ Template struct{ Spec podSpec } }
 		}
-		// The Jobs avoid each other, as the nodes do.
-		if err := yaml.Unmarshal([]byte(strings.ReplaceAll(m.text, "name: payhub-restore\n", "name: payhub\n")), &object); err != nil {
+		// The placeholders avoid each other, as the nodes do.
+		asNode := strings.NewReplacer("name: payhub-restore\n", "name: payhub\n", "app.kubernetes.io/component: placeholder", "")
+		if err := yaml.Unmarshal([]byte(asNode.Replace(m.text)), &object); err != nil {
 			t.Fatal(err)
 		}
 		switch pod := m.Spec.Template.Spec; m.Kind {
@@ -82,7 +107,7 @@ func TestTheChartRestoresWithTheValuesOfInit(t *testing.T) {
 		"previous --accept-loss"
 	want := []string{replay + " --print-members"}
 	for id := range 3 {
-		if want = append(want, "version"); id == 0 {
+		if want = append(want, "idle"); id == 0 {
 			want = append(want, replay)
 		}
 		const restore = "backup restore %s --data /var/lib/payhub --replace --node-id %d --cluster-size 3 --replication-factor 3"
@@ -95,7 +120,8 @@ func TestTheChartRestoresWithTheValuesOfInit(t *testing.T) {
 		t.Errorf("the claims are %q, and the image is %s", claims, node.Containers[0].Image)
 	}
 	for i, job := range jobs[1:] { // The first one runs beside the nodes, and has none of their claims.
-		job.expectLike(t, node)
+		job.expectLike(t, node, i%2 == 0)
+		job.expectOrder(t, i/2, i%2 == 0)
 		for _, claim := range claims[i/2*2:][:2] {
 			if !strings.Contains(fmt.Sprint(job.Volumes), "claimName:"+claim) {
 				t.Errorf("a Job of node %d lacks the claim %s", i/2, claim)

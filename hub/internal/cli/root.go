@@ -84,7 +84,7 @@ func rootCommand(a *kit.App) *cobra.Command {
 
 // addCommands adds every top-level command.
 func addCommands(root *cobra.Command, a *kit.App) {
-	root.AddCommand(versionCommand(a), manCommand())
+	root.AddCommand(versionCommand(a), manCommand(), idleCommand())
 	root.AddCommand(
 		payments.AccountCommand(a), payments.ActionCommand(a), payments.BatchCommand(a), payments.BreakCommand(a), payments.DayCommand(a),
 		payments.InboxCommand(a), payments.PaymentCommand(a), payments.PlaceCommand(a), payments.ReconcileCommand(a),

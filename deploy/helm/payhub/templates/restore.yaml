@@ -27,10 +27,14 @@
 ---
 # This Job reads the stores with the keys, before an upgrade stops the nodes.
 {{ include "payhub.restoreJob" (dict "root" . "name" "check" "hook" "pre-upgrade" "args" (append $replay "--print-members")) }}
+{{- $bound := list }}{{ $unbound := list }}
 {{- range $node := until (int .Values.replicas) }}
+{{- $isBound := false }}
 {{- range $volume, $claim := include "payhub.claims" $ | fromYaml }}
 {{- $claimName := printf "%s-%s-%d" $volume $name $node }}
-{{- if not (lookup "v1" "PersistentVolumeClaim" $.Release.Namespace $claimName) }}
+{{- $existing := lookup "v1" "PersistentVolumeClaim" $.Release.Namespace $claimName }}
+{{- $isBound = or $isBound (eq (dig "status" "phase" "" $existing) "Bound") }}
+{{- if not $existing }}
 ---
 # The StatefulSet adopts this claim by its name.
 apiVersion: v1
@@ -42,15 +46,21 @@ metadata:
 spec: {{- include "payhub.claimSpec" (list $ $claim) | nindent 2 }}
 {{- end }}
 {{- end }}
+{{- if $isBound }}{{ $bound = append $bound $node }}{{ else }}{{ $unbound = append $unbound $node }}{{ end }}
+{{- end }}
+{{- $previous := "" }}
+{{- range $node := concat $bound $unbound }}
 ---
-# A new volume stays where its first pod has run. Helm runs hooks one at a time, so they would all choose the same zone. These Jobs are
-# scheduled together, and therefore spread the volumes as the nodes would.
+# A new volume stays where its first pod has run. A placeholder therefore occupies each node's machine until the restore ends. Those of
+# the existing volumes are scheduled first, so that no new volume takes their machine.
 {{- $job := dict "root" $ "node" (toString $node) }}
-{{ include "payhub.restoreJob" (merge (dict "name" (printf "place-%d-%d" $node (int $.Release.Revision)) "args" (list "version")) $job) }}
+{{- $placeholder := printf "place-%d-%d" $node (int $.Release.Revision) }}
+{{ include "payhub.restoreJob" (merge (dict "name" $placeholder "args" (list "idle") "after" $previous) $job) }}
+{{- $previous = $placeholder }}
 ---
 # Helm runs these Jobs in the order of their weights, and stops at one that fails. The first one also replays the archive.
 {{- $restore := concat (list "backup" "restore") $archive (list "--data" $data "--replace" "--node-id" (toString $node)) $shape }}
-{{- $step := dict "name" (toString $node) "hook" "post-install,post-upgrade" "args" $restore }}
+{{- $step := dict "name" (toString $node) "hook" "post-install,post-upgrade" "args" $restore "beside" $placeholder }}
 {{- if eq $node 0 }}{{ $_ := set $step "replay" $replay }}{{ end }}
 {{ include "payhub.restoreJob" (merge $step $job) }}
 {{- end }}

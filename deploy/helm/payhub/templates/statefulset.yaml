@@ -31,6 +31,7 @@ spec:
       containers:
         - name: payhub
           {{- include "payhub.container" . | nindent 10 }}
+          resources: {{- toYaml .Values.resources | nindent 12 }}
           args: [server, --config, /etc/payhub/config/payhub.yaml]
           env:
             - name: PAYHUB_ENGINE_NODE_ID

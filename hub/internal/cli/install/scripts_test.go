@@ -11,6 +11,7 @@ import (
 // test/production runs the scripts of the other targets against real nodes.
 func TestTheScriptsForContainers(t *testing.T) {
 	const forward = `case $3 in get) echo 2 ;; *) echo "Forwarding from 127.0.0.1:1${4#payhub-} -> 9600"; exec sleep 600 ;; esac; exit`
+	const onePod = `[ "$3 $4" != "get pods" ] || { echo pod/job; exit; }`
 	members := func(ids string) string { return "case $* in *--print-members*) echo " + ids + "; exit ;; esac" }
 	for _, c := range []struct {
 		target, command, want string
@@ -44,12 +45,12 @@ func TestTheScriptsForContainers(t *testing.T) {
 		{target: Compose, command: "restore.sh --dry-run", want: `^This script replaces .*\n$`, fails: true},
 		{
 			target: Helm, command: "restore.sh --backup 7",
-			mocks: map[string]string{"helm": `case $3 in get) echo "replicas: 5"; exit ;; esac; cat "${10}"`},
-			want: `create secret .*\n.*\nreplicas: 5\nhelm .*restore.enabled=true .*replayFlags={--backup,7}\n.* logs .*\n.* delete jobs .*\n` +
-				`.* delete secret .*\nreplicas: 5\nhelm .*restore.enabled=false --wait`,
+			mocks: map[string]string{"kubectl": onePod, "helm": `case $3 in get) echo "replicas: 5"; exit ;; esac; cat "${10}"`},
+			want: `create secret .*\n.*\nreplicas: 5\nhelm .*restore.enabled=true .*replayFlags={--backup,7}\n.* logs pod/job .*\n` +
+				`.* delete jobs .*\n.* delete secret .*\nreplicas: 5\nhelm .*restore.enabled=false --wait`,
 		},
 		{
-			target: Helm, command: "restore.sh", mocks: map[string]string{"helm": `[ $3 = get ] || { echo failed; exit 1; }`},
+			target: Helm, command: "restore.sh", mocks: map[string]string{"kubectl": onePod, "helm": `[ $3 = get ] || { echo failed; exit 1; }`},
 			want: `create secret .*\n.*\nfailed\n.* logs .*\n.* delete jobs .*\n.* delete secret.*\n$`, fails: true,
 		},
 		{
