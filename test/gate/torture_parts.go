@@ -99,6 +99,7 @@ func (s tortureSteps) addSuites() {
 	s.add("badday-nodes", "operating guides", verboseTest+"-run='^TestTheOperatingGuidesOnThreeMachines$' ./test/production")
 	s.add("badday-nodes", "rolling upgrade", verboseTest+"-run='^TestARollingUpgradeFromTheLastRelease$' ./test/production")
 	s.add("badday-nodes", "random chores", verboseTest+"-run='^TestRandomChoresEndInARestore$' ./test/production")
+	s.add("kubernetes", "the guide", verboseTest+"-run='^TestTheGuideForKubernetes$' ./test/production")
 	s.add("long", "the bad day's single events", verboseTest+"-run='^TestCase$' ./test/badday")
 	s.add("long", "submissions in doubt, restored and large",
 		verboseTest+"-run='HoldsAllMembersForOneDecision|SubmitsNothingAgain|LargePayrollIsOneSubmission' ./test/rails")
@@ -138,6 +139,7 @@ func tortureParts(seed int64) ([]part, error) {
 		{name: "long", weight: 1},
 		{name: "binary", weight: 1},
 		{name: "badday-nodes", weight: 1},
+		{name: "kubernetes", weight: 1},
 		{name: "badday", weight: 4, repeats: true},
 		{name: "histories", weight: 6, repeats: true},
 		{name: "crash", weight: 2, repeats: true},

@@ -67,13 +67,19 @@ func (s *site) restore(steps procedure) (completeUntil time.Time) {
 // recoverPayments requests and approves the recovery, and checks that the audit stream has both requests.
 func (s *site) recoverPayments(steps procedure) {
 	s.t.Helper()
-	requested := strings.Fields(s.until("", steps.requestRecovery, "payhub action approve"))
-	action := requested[len(requested)-1]
-	s.sh("", "ACTION="+action+"\n"+steps.approveRecovery)
-	s.until("users/operator", "payhub action show "+action, "the restored work continues")
+	action := s.approveRecovery(steps)
 	for _, path := range []string{"/api/v1/recovery", action + "/approve"} {
 		s.until("", "grep -rh "+path+" streams/*/audit-*", `"who"`)
 	}
+}
+
+func (s *site) approveRecovery(steps procedure) (action string) {
+	s.t.Helper()
+	requested := strings.Fields(s.until("", steps.requestRecovery, "payhub action approve"))
+	action = requested[len(requested)-1]
+	s.sh("", "ACTION="+action+"\n"+steps.approveRecovery)
+	s.until("users/operator", "payhub action show "+action, "the restored work continues")
+	return action
 }
 
 // check follows the guide's last step. The doctor accepts the findings of the given checks.
