@@ -13,6 +13,7 @@ from pages import PAYMENT_API
 
 # The first matching prefix gives a page its weight. Other pages, such as source files, are not searched.
 WEIGHTS = {
+    ("docs/guides/operate/alerts",): 0.7,  # its headings name every topic, but the guides explain them
     ("docs/guides/", "docs/concepts/", "docs/tutorials/"): 1.0,
     ("docs/reference/payment-api", "docs/reference/errors"): 1.2,  # most readers call the API
     ("docs/adr/", "docs/contributing/", "docs/README"): 0.4,

@@ -49,6 +49,14 @@ test('a question finds its page, although no page has all of its words', async (
   assert.match(await page.locator('nav .current-page').innerText(), /M-PESA/);
 });
 
+test('a topic finds its guide first, and the name of an alert finds its section', async () => {
+  const firstResults = { backup: /operate\/backup\.html/, BackupOld: /operate\/alerts\.html#backupold/ };
+  for (const [query, expected] of Object.entries(firstResults)) {
+    await open(`search.html?q=${query}`);
+    assert.match(await page.locator('#results a').first().getAttribute('href'), expected);
+  }
+});
+
 test('the reference of /v1 has every operation, and fits a phone', async () => {
   const source = 'hub/internal/clients/v1/rest/openapi.yaml';
   await page.setViewportSize({ width: 390, height: 844 });
