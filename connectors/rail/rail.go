@@ -116,6 +116,8 @@ type Operation struct {
 	Halts int
 	// Refunds is set in a payout that returns money which arrived on this rail. A rail may use its provider's refund for it.
 	Refunds *Original
+	// TransactionID is the id of its payment, for logs. It is empty outside a payment.
+	TransactionID string
 	// Payment is set for a [Quoter].
 	Payment *Payment
 }

@@ -94,13 +94,17 @@ func (h Handler) With(options ...HandlerOption) Handler {
 	return h
 }
 
+var ownVariables = []string{
+	markerVariable, loopVariable, institutionVariable, trace.Parent, trace.State, transactionVariable, paymentVariable,
+}
+
 // fetch names the variables to ask the engine for: those that are read, and those the SDK reads itself.
 func (h Handler) fetch() []string {
 	if h.reads == nil {
 		return nil
 	}
 	names := h.Variables()
-	for _, own := range []string{markerVariable, loopVariable, institutionVariable, trace.Parent, trace.State} {
+	for _, own := range ownVariables {
 		if !slices.Contains(names, own) {
 			names = append(names, own)
 		}

@@ -262,6 +262,7 @@ func (s *subscription) begin(job *gatewaypb.ActivatedJob) {
 		defer func() { <-s.slots }()
 		(&execution{subscription: s, job: job, log: withLazily(s.log,
 			"jobKey", job.Key, "processInstanceKey", job.ProcessInstanceKey, "elementId", job.ElementId, "retries", job.Retries,
+			"", jobIDs{job},
 		)}).run()
 	})
 }

@@ -31,7 +31,7 @@ func startReviewed(t *testing.T, flags ...string) *hub {
 func (h *hub) begin(id string) (transaction string) {
 	h.t.Helper()
 	return h.want(http.StatusOK, h.as("green-client", "POST /channel/transfer", transferBody,
-		"Platform-TenantId", "greenbank", "X-CorrelationID", id, "X-PayeeDFSP-ID", "bluebank")).field("transactionId")
+		"Platform-TenantId", "greenbank", "X-CorrelationID", id, "X-PayeeDFSP-ID", "bluebank", "traceparent", traceParent)).field("transactionId")
 }
 
 // values returns every string that a response has under a name.
@@ -128,7 +128,7 @@ func TestPayeeDoesNotLearnThePayersReason(t *testing.T) {
 		}
 		h.want(http.StatusOK, h.as("green-operator", "GET /api/v1/transfers/"+transaction, ""))
 		notified := h.as("operator", "GET /api/v1/instances/"+h.instance("receipt"), "").body
-		if strings.Contains(notified, "green watchlist") || !strings.Contains(notified, "ABORTED") {
+		if strings.Contains(notified, "green watchlist") || !strings.Contains(notified, "ABORTED") || !strings.Contains(notified, traceID) {
 			t.Errorf("the payee's notification hook gets %s", notified)
 		}
 	})

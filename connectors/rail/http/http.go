@@ -117,8 +117,8 @@ func (r *Rail) readCapabilities(ctx context.Context) (capabilities, error) {
 // Send implements rail.Rail.
 func (r *Rail) Send(ctx context.Context, op rail.Operation) rail.Result {
 	var response outcome
-	failed := r.call(ctx, "PUT /operations", wire.Request{Method: http.MethodPut, URL: pathOf(op), Body: orderOf(op)}, &response)
-	if failed != nil {
+	request := wire.Request{Method: http.MethodPut, URL: pathOf(op), Header: paymentHeader(op), Body: orderOf(op)}
+	if failed := r.call(ctx, "PUT /operations", request, &response); failed != nil {
 		return failed.result()
 	}
 	r.logInvalidCharge(response)
@@ -145,7 +145,8 @@ func (r *Rail) QuoteCharge(ctx context.Context, op rail.Operation) rail.Result {
 	body := orderOf(op)
 	body.Deadline, body.ShortReference = "", ""
 	var response outcome
-	if failed := r.call(ctx, "POST /quotes", wire.Request{Method: http.MethodPost, URL: "/quotes", Body: body}, &response); failed != nil {
+	request := wire.Request{Method: http.MethodPost, URL: "/quotes", Header: paymentHeader(op), Body: body}
+	if failed := r.call(ctx, "POST /quotes", request, &response); failed != nil {
 		return rail.Unanswered(failed.result())
 	}
 	return response.result()
@@ -171,9 +172,19 @@ func (r *Rail) followUp(ctx context.Context, route string, request wire.Request,
 	return response.resultOf(op)
 }
 
+// paymentHeader names an operation's payment for the adapter's log.
+func paymentHeader(op rail.Operation) http.Header {
+	if op.TransactionID == "" {
+		return http.Header{}
+	}
+	return http.Header{"Payhub-Transaction-Id": {url.PathEscape(op.TransactionID)}}
+}
+
 // headerOf lets an adapter without a database find an earlier operation at its provider.
 func headerOf(op rail.Operation) http.Header {
-	header := http.Header{"Payhub-Operation-Kind": {string(op.Kind)}, "Payhub-Short-Reference": {rail.ShortReference(op.Reference)}}
+	header := paymentHeader(op)
+	header.Set("Payhub-Operation-Kind", string(op.Kind))
+	header.Set("Payhub-Short-Reference", rail.ShortReference(op.Reference))
 	if op.Refunds != nil {
 		header.Set("Payhub-Refunds", url.PathEscape(cmp.Or(op.Refunds.ProviderReference, op.Refunds.Reference)))
 	}
@@ -291,7 +302,11 @@ func (r *Rail) call(ctx context.Context, route string, request wire.Request, int
 		return r.failed(failure{reason: reason, status: reply.Status}, err)
 	}
 	if err := json.Unmarshal(reply.Body, into); err != nil {
-		return r.failed(failure{reason: route + " returned a body that is not the contract's"}, err)
+		reason := route + " returned a body that is not the contract's"
+		if wrong, isJSON := errors.AsType[*json.UnmarshalTypeError](err); isJSON && wrong.Field != "" {
+			reason += ": " + wrong.Field + " has the wrong type"
+		}
+		return r.failed(failure{reason: reason}, err)
 	}
 	return nil
 }

@@ -10,6 +10,9 @@ info:
     after none, the outcome is unknown and payhub queries it. Both sides ignore members that they do not know.
 
     An error response may have the body `{"reason": "…"}` with the provider's own words, which callers and operators read.
+
+    For logs, a request about one operation has its payment's id in the header `Payhub-Transaction-Id`, percent-encoded,
+    and a W3C `traceparent`.
 paths:
   /capabilities:
     get:

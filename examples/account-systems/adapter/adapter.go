@@ -109,7 +109,8 @@ func route(serve func(*http.Request, Payment) (object, error)) http.HandlerFunc 
 		if code, isRejection := errors.AsType[Rejection](err); isRejection {
 			status, body = rejected, object{"code": code}
 		} else if err != nil {
-			slog.Warn("the account system gave no valid response", "route", r.Pattern, "error", err)
+			slog.Warn("the account system gave no valid response", "route", r.Pattern, "error", err,
+				"transactionId", r.Header.Get("Payhub-Transaction-Id"), "traceparent", r.Header.Get("traceparent"))
 			status, body = http.StatusBadGateway, object{"code": "UNKNOWN"}
 		}
 		w.Header().Set("Content-Type", "application/json")

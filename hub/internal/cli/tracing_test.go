@@ -37,6 +37,9 @@ func (c *receiver) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	defer c.lock.Unlock()
 	c.raw.Write(body)
 	for _, r := range request.GetResourceSpans() {
+		if !strings.Contains(r.GetResource().String(), "payhub.node_id") {
+			continue // Each span must name its node.
+		}
 		for _, s := range r.GetScopeSpans() {
 			c.spans = append(c.spans, s.GetSpans()...)
 		}

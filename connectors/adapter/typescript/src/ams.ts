@@ -4,3 +4,4 @@ export { serve } from './ams-routes.js';
 export { BusyError } from './errors.js';
 export type * from './generated/ams.js';
 export { parseJson } from './money.js';
+export { traceHeaders } from './trace.js';

@@ -1,3 +1,5 @@
+import { warn } from './trace.js';
+
 /** The outcome is unknown, as after any error. Callers read this one's message, so leave personal data out. */
 export class UnknownOutcomeError extends Error {}
 
@@ -34,11 +36,11 @@ export function having<T, K extends keyof T>(adapter: T, name: K): Required<Pick
 /** Logs an error, and returns a reason for callers. An arbitrary message may name an address or a customer. */
 export function explain(error: unknown): string {
   if (error instanceof UnknownOutcomeError) {
-    console.warn(`the outcome is unknown: ${error.message}`);
+    warn(`the outcome is unknown: ${error.message}`);
     return error.message;
   }
   // The error itself is not logged, because that of an HTTP client may hold the request's headers.
   const { name, stack } = error instanceof Error ? error : new Error('a value that is no Error was thrown');
-  console.warn(`the outcome is unknown: ${stack ?? name}`);
+  warn(`the outcome is unknown: ${stack ?? name}`);
   return `the adapter failed with ${name}`;
 }

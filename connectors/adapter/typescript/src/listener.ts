@@ -5,6 +5,7 @@ import { Histogram } from 'prom-client';
 
 import { explain, HttpError, UnauthorizedError, UnknownOutcomeError } from './errors.js';
 import type { Settings } from './settings.js';
+import { traced } from './trace.js';
 
 const duration = new Histogram({
   name: 'payhub_adapter_request_seconds',
@@ -119,7 +120,8 @@ export class Listener {
       method,
       url,
       schema: body ? { body: { ...this.schemas[body], components: { schemas: this.schemas } } } : {},
-      handler: (request, reply) => this.call((signal) => handler(request as Request<Body>, signal, reply)),
+      handler: (request, reply) =>
+        traced(request.headers, () => this.call((signal) => handler(request as Request<Body>, signal, reply))),
     });
   }
 

@@ -6,3 +6,4 @@ export { money, parseJson } from './money.js';
 export type * from './rail-base.js';
 export { serve } from './rail-routes.js';
 export * from './results.js';
+export { traceHeaders } from './trace.js';

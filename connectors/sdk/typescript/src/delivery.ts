@@ -9,7 +9,16 @@ import { fatal, notSent, type Outcome, unknown, UnreadableJobError } from './out
 import type { Secrets } from './secrets.js';
 
 export const MARKER = 'payhubAttempt';
-const OWN_VARIABLES = [MARKER, SENT, 'loopCounter', 'tenantId', 'traceparent', 'tracestate'];
+const OWN_VARIABLES = [
+  MARKER,
+  SENT,
+  'loopCounter',
+  'tenantId',
+  'traceparent',
+  'tracestate',
+  'transactionId',
+  'payment',
+];
 const TRACEPARENT = /^00-(?!0{32})[0-9a-f]{32}-(?!0{16})[0-9a-f]{16}-[0-9a-f]{2}$/;
 const KINDS: unknown[] = ['done', 'rejected', 'notSent', 'unknown', 'fatal'];
 const secretInputsHeader = z.record(z.string(), z.array(z.string()));
@@ -35,8 +44,17 @@ export class Delivery {
 
   readonly log = (message: string): void => {
     const { key, processInstanceKey, elementId } = this.raw;
-    console.error(`job ${key} of instance ${processInstanceKey} at ${elementId}: ${this.secrets.redact(message)}`);
+    const where = `job ${key} of instance ${processInstanceKey} at ${elementId}${idsOf(this.variables)}`;
+    console.error(`${where}: ${this.secrets.redact(message)}`);
   };
+}
+
+/** Names a job's payment and trace in a log line. A hook has the payment's id in `payment`. */
+function idsOf({ transactionId, payment, traceparent }: Record<string, unknown>): string {
+  const id = transactionId ?? (isRecord(payment) ? payment.transactionId : undefined);
+  const named = typeof id === 'string' && /^[\w.:-]{1,128}$/.test(id) ? ` transactionId=${id}` : '';
+  const isTraced = typeof traceparent === 'string' && TRACEPARENT.test(traceparent);
+  return isTraced ? `${named} traceId=${traceparent.slice(3, 35)}` : named;
 }
 
 /** Applies the connector protocol's rules to a declaration. */

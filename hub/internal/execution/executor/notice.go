@@ -42,6 +42,7 @@ func withInstruction(op rail.Operation, p *payment.Payment, l *payment.Leg) rail
 	stated := p.Terms.ProfileOf(l.ID)
 	op.Name, op.BankCode = cmp.Or(stated.Name, l.Name), stated.BankCode
 	op.Description, op.Instruction = p.Terms.Description, new(payment.Describe(p))
+	op.TransactionID = p.Terms.TransactionID
 	return op
 }
 

@@ -11,9 +11,11 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/connectors/sdk/trace"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/payment/journal"
 	"github.com/payhub/payhub/internal/payment/public"
+	"github.com/payhub/payhub/internal/platform/fastjson"
 )
 
 // apiNotification is the namespace of the idempotency keys of payment-notification and of the hooks that it starts.
@@ -67,13 +69,23 @@ func Notify(ctx context.Context, engine Engine, now time.Time, n contract.Notifi
 	key.Key += ":" + string(outcome.State)
 	_, _, err = engine.CreateOnce(ctx, sdk.Once{
 		OnceKey: key, BodyHash: []byte{1}, ProcessID: n.Process,
-		Variables: map[string]any{"payment": outcome, "role": n.Role},
+		Variables: withTraceOf(view, map[string]any{"payment": outcome, "role": n.Role}),
 	})
 	if status.Code(err) == codes.NotFound {
 		err = &BindingError{NotDeployed(contract.HookCall{Binding: contract.Binding{Process: n.Process}, Tenant: n.Tenant, Role: n.Role, Hook: contract.HookNotification})}
 	}
 	n.Notified = outcome.State
 	return n, err
+}
+
+// withTraceOf adds a payment's traceparent to a hook's variables, if it has one.
+func withTraceOf(view sdk.InstanceView, variables map[string]any) map[string]any {
+	for name, value := range fastjson.Members(view.Variables) {
+		if string(name) == trace.Parent {
+			variables[trace.Parent] = json.RawMessage(value)
+		}
+	}
+	return variables
 }
 
 // NotifyAgain watches a payment again whose final state has changed, such as an ABORTED one that succeeded late. It is idempotent,

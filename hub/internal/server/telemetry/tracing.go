@@ -19,7 +19,7 @@ func (t *Telemetry) StartTracing(ctx context.Context) (stop func(context.Context
 	if t.config.Tracing.Endpoint == "" {
 		return func(context.Context) error { return nil }, nil
 	}
-	exporter, err := tracing.Open(ctx, t.config.Tracing.Endpoint, t.version, t.Log)
+	exporter, err := tracing.Open(ctx, t.config.Tracing.Endpoint, t.version, t.config.Engine.NodeID, t.Log)
 	if err != nil {
 		return nil, err
 	}

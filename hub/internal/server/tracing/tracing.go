@@ -8,6 +8,8 @@ import (
 	"fmt"
 	"log/slog"
 	"net/url"
+	"os"
+	"strconv"
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk/trace"
@@ -29,7 +31,7 @@ type Exporter struct {
 
 // Open makes an exporter to a collector, http://host:4318; without a path it is OTLP's own, /v1/traces. The collector
 // need not be there yet. Close it.
-func Open(ctx context.Context, endpoint, version string, log *slog.Logger) (*Exporter, error) {
+func Open(ctx context.Context, endpoint, version string, nodeID int, log *slog.Logger) (*Exporter, error) {
 	u, err := url.Parse(endpoint)
 	if err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
 		return nil, fmt.Errorf("%q is not a collector URL (write http://host:4318)", endpoint)
@@ -42,9 +44,17 @@ func Open(ctx context.Context, endpoint, version string, log *slog.Logger) (*Exp
 		return nil, err
 	}
 	otel.SetErrorHandler(otel.ErrorHandlerFunc(func(err error) { log.Warn("traces are not delivered; payments continue", "error", err) }))
+	host, err := os.Hostname() // The nodes without an engine may all have the id 0.
+	if err != nil {
+		return nil, err
+	}
 	provider := sdk.NewTracerProvider(
 		sdk.WithBatcher(client, sdk.WithBatchTimeout(time.Second)), sdk.WithIDGenerator(places{}), sdk.WithSampler(sdk.AlwaysSample()),
-		sdk.WithResource(resource.NewSchemaless(attribute.String("service.name", "payhub"), attribute.String("service.version", version))),
+		sdk.WithResource(resource.NewSchemaless(
+			attribute.String("service.name", "payhub"), attribute.String("service.version", version),
+			attribute.String("service.instance.id", host+"/"+strconv.Itoa(nodeID)),
+			attribute.String("host.name", host), attribute.Int("payhub.node_id", nodeID),
+		)),
 	)
 	return &Exporter{provider, provider.Tracer("payhub")}, nil
 }

@@ -15,6 +15,7 @@ from .ams_types import (
     Validation,
 )
 from .errors import BusyError
+from .trace import trace_headers
 
 __all__ = [
     "Account",
@@ -36,4 +37,5 @@ __all__ = [
     "fingerprint",
     "receipt",
     "serve",
+    "trace_headers",
 ]

@@ -2,7 +2,10 @@
 
 import logging
 
+from .trace import add_ids
+
 log = logging.getLogger("payhub_adapter")
+log.addFilter(add_ids)
 
 
 class UnknownOutcomeError(Exception):

@@ -12,6 +12,7 @@ from starlette.types import ASGIApp, Message, Receive, Scope, Send
 
 from .errors import BusyError, UnauthorizedError, explain, log
 from .settings import Settings
+from .trace import begin
 
 _DURATION = Histogram("payhub_adapter_request_seconds", "The duration of requests.", ["operation", "status"])
 
@@ -73,6 +74,7 @@ class Guard:
     async def _serve(self, scope: Scope, receive: Receive, send: Send) -> JSONResponse | None:
         """Returns a response if the application has sent none."""
         headers = Headers(scope=scope)
+        begin(headers)
         try:
             if self._tokens:
                 await asyncio.to_thread(self._tokens.verify, headers.get("authorization", ""))

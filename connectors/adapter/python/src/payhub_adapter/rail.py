@@ -47,6 +47,7 @@ from .results import (
     received,
     rejected,
 )
+from .trace import trace_headers
 
 __all__ = [
     "Amount",
@@ -96,4 +97,5 @@ __all__ = [
     "received",
     "rejected",
     "serve",
+    "trace_headers",
 ]

@@ -18,6 +18,8 @@ from .secrets import AmbiguousReferenceError, MissingSecretError, Secrets, Secre
 
 MARKER = "payhubAttempt"
 _TRACEPARENT = re.compile(r"00-(?!0{32})[0-9a-f]{32}-(?!0{16})[0-9a-f]{16}-[0-9a-f]{2}")
+_LOGGABLE_ID = re.compile(r"[\w.:-]{1,128}", re.ASCII)
+_OWN_VARIABLES = [MARKER, SENT, "loopCounter", "tenantId", "traceparent", "tracestate", "transactionId", "payment"]
 # Pydantic's messages for these errors can quote the value.
 _QUOTING = {"assertion_error", "union_tag_invalid", "uuid_parsing", "value_error"}
 
@@ -30,11 +32,16 @@ class _InvalidInputError(Exception):
 
 def variable_names(model: type[BaseModel]) -> list[str]:
     """Return the variables to fetch for a model. An empty list fetches all."""
+    names = _declared_names(model)
+    return [] if names is None else [*names, *_OWN_VARIABLES]
+
+
+def _declared_names(model: type[BaseModel]) -> list[str] | None:
+    """Return the variables that a model reads, or None if it may read any."""
     aliases = [(name, field.validation_alias) for name, field in model.model_fields.items()]
     if model.model_config.get("extra") == "allow" or any(isinstance(a, AliasPath | AliasChoices) for _, a in aliases):
-        return []
-    names = [alias if isinstance(alias, str) else name for name, alias in aliases]
-    return [*names, MARKER, SENT, "loopCounter", "tenantId", "traceparent", "tracestate"]
+        return None
+    return [alias if isinstance(alias, str) else name for name, alias in aliases]
 
 
 class Delivery(Generic[In, Out]):
@@ -48,6 +55,19 @@ class Delivery(Generic[In, Out]):
         self.failures: int = max(marker["failures"], 0) if isinstance(marker.get("failures"), int) else 0
         # Never reset: a request that the target has no trace of may still be in flight.
         self.unresolved = marker.get("unresolved") is True
+
+    def describe(self) -> str:
+        """Name the job in a log line, with its payment and trace. A hook has the payment's id in `payment`."""
+        raw, payment, parent = self._raw, self._variables.get("payment"), self._variables.get("traceparent")
+        payment_id = self._variables.get("transactionId")
+        if payment_id is None and isinstance(payment, dict):
+            payment_id = payment.get("transactionId")
+        text = f"job {raw.key} of instance {raw.processInstanceKey} at {raw.elementId}"
+        if isinstance(payment_id, str) and _LOGGABLE_ID.fullmatch(payment_id):
+            text += f" transactionId={payment_id}"
+        if isinstance(parent, str) and _TRACEPARENT.fullmatch(parent):
+            text += f" traceId={parent[3:35]}"
+        return text
 
     async def perform(self, lease: Lease) -> Outcome[Out]:
         """Return the outcome to report."""
@@ -105,7 +125,7 @@ class Delivery(Generic[In, Out]):
         for path in self._handler.secret_inputs:
             await self._resolve_input(path, authored.get(path, []))
         try:
-            value = self._handler.input_type.model_validate(self._variables)
+            value = self._handler.input_type.model_validate(self._input())
         except ValidationError as error:
             raise _InvalidInputError(
                 (_pointer(e["loc"]), "is invalid" if e["type"] in _QUOTING else e["msg"]) for e in error.errors()
@@ -123,6 +143,15 @@ class Delivery(Generic[In, Out]):
             process_instance_key=self._raw.processInstanceKey,
             attempt=self.failures + 1,
         )
+
+    def _input(self) -> dict[str, Any]:
+        """Leave out what only the SDK has fetched, which a model that forbids extra fields would reject."""
+        model = self._handler.input_type
+        declared = _declared_names(model)
+        if declared is None or model.model_config.get("extra") != "forbid":
+            return self._variables
+        unread = set(_OWN_VARIABLES) - set(declared)
+        return {name: value for name, value in self._variables.items() if name not in unread}
 
     async def _resolve_input(self, path: str, templates: list[str]) -> None:
         *parents, name = path.split("/")[1:]

@@ -109,6 +109,7 @@ class Worker:
         lease = asyncio.create_task(self._extend_lease(raw.key))
         began, kind = time.monotonic(), "fatal"
         RUNNING.labels(handler.job_type).inc()
+        where = f"job {raw.key}"
         try:
             try:
                 delivery = Delivery(handler, raw, self._secrets, 4 * self._settings.call_timeout)
@@ -118,16 +119,17 @@ class Worker:
                 )
                 await self._send(self._gateway.FailJob, request)
                 return
+            where = delivery.describe()
             outcome = await delivery.perform(Lease(mark, lease_ends))
             kind = _KINDS[type(outcome)]
             lease.cancel()
             await self._report_or_fail(raw, delivery, outcome)
         except grpc.aio.AioRpcError as error:
             LOST.labels(handler.job_type).inc()
-            _log.warning("job %d: cannot report the outcome: %s", raw.key, error.code().name)
+            _log.warning("%s: cannot report the outcome: %s", where, error.code().name)
         except Exception:
             LOST.labels(handler.job_type).inc()
-            _log.exception("job %d: cannot report the outcome", raw.key)
+            _log.exception("%s: cannot report the outcome", where)
         finally:
             lease.cancel()
             RUNNING.labels(handler.job_type).dec()
@@ -164,8 +166,7 @@ class Worker:
                 self._gateway.CompleteJob, pb.CompleteJobRequest(jobKey=raw.key, variables=variables)
             )
         message = self._secrets.redact(outcome.message)
-        where = f"job {raw.key} of instance {raw.processInstanceKey} at {raw.elementId}"
-        _log.warning("%s: %s: %s", where, type(outcome).__name__, message)
+        _log.warning("%s: %s: %s", delivery.describe(), type(outcome).__name__, message)
         if isinstance(outcome, Rejected):
             code = self._secrets.redact(outcome.code)
             error_request = pb.ThrowErrorRequest(

@@ -93,11 +93,24 @@ final class Delivery<I, O> {
 
   void log(String message) {
     LOG.info(
-        "job {} of instance {} at {}: {}",
+        "job {} of instance {} at {}{}: {}",
         raw.getKey(),
         raw.getProcessInstanceKey(),
         raw.getElementId(),
+        ids(),
         secrets.redact(message));
+  }
+
+  /** Names the payment and the trace in a log line. A hook has the payment's id in payment. */
+  String ids() {
+    String id = variables.path("transactionId").textValue();
+    if (id == null) {
+      id = variables.path("payment").path("transactionId").asText("");
+    }
+    String named = id.matches("[\\w.:-]{1,128}") ? " transactionId=" + id : "";
+    String parent = variables.path("traceparent").asText("");
+    boolean isTraced = TRACEPARENT.matcher(parent).matches();
+    return isTraced ? named + " traceId=" + parent.substring(3, 35) : named;
   }
 
   private Outcome<O> performEffect(Job<I> job) throws InterruptedException {

@@ -44,6 +44,7 @@ final class Inputs {
     }
     names.addAll(List.of(Delivery.MARKER, Lease.SENT));
     names.addAll(List.of("loopCounter", "tenantId", "traceparent", "tracestate"));
+    names.addAll(List.of("transactionId", "payment"));
     return names;
   }
 

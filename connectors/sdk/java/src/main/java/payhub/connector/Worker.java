@@ -137,10 +137,12 @@ public final class Worker implements AutoCloseable {
     Reporter reporter = new Reporter(client, settings, secrets);
     long began = System.nanoTime();
     Outcome<?> outcome = null;
+    String where = "job " + job.getKey();
     Management.started(handler.jobType);
     try {
       Duration timeout = settings.callTimeout().multipliedBy(4);
       Delivery<?, ?> delivery = new Delivery<>(handler, job, secrets, threads, timeout);
+      where += delivery.ids();
       outcome = delivery.perform(new Lease(reporter, job.getElementInstanceKey(), leaseEnds));
       lease.cancel(false);
       reporter.report(delivery, outcome);
@@ -149,7 +151,7 @@ public final class Worker implements AutoCloseable {
       client.newFailCommand(job).retries(0).errorMessage(message).send();
     } catch (RuntimeException e) {
       Management.lostReport(handler.jobType);
-      LOG.warn("job {}: cannot report the outcome: {}", job.getKey(), secrets.redact(e.toString()));
+      LOG.warn("{}: cannot report the outcome: {}", where, secrets.redact(e.toString()));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {

@@ -95,7 +95,7 @@ public final class Routes implements AutoCloseable {
 
   /** Runs a call, and interrupts it after a timeout. */
   public <T> T within(Duration limit, Callable<T> call) throws Exception {
-    Future<T> running = threads.submit(call);
+    Future<T> running = threads.submit(Trace.carry(call));
     try {
       return running.get(limit.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException error) {
@@ -118,10 +118,13 @@ public final class Routes implements AutoCloseable {
       String operation, Limits limits, ServerRequest request, Handler handler) {
     long began = System.nanoTime();
     ServerResponse response;
+    Runnable endTrace = Trace.begin(request.servletRequest());
     try {
       response = Json.response(200, call(limits, request, handler));
     } catch (Exception error) {
       response = Failure.of(error).response(request.method());
+    } finally {
+      endTrace.run();
     }
     Metrics.record(
         operation, response.statusCode().value(), Duration.ofNanos(System.nanoTime() - began));

@@ -18,6 +18,7 @@ public final class ServerDefaults implements EnvironmentPostProcessor {
     // The hub must close an idle connection first, or a request could be lost on it.
     defaults.put("server.tomcat.keep-alive-timeout", "120s");
     defaults.put("spring.lifecycle.timeout-per-shutdown-phase", settings.timeout().toString());
+    defaults.put("logging.pattern.correlation", Trace.LOG_PATTERN);
     // These would consume a webhook's body, whose bytes are signed.
     defaults.put("spring.mvc.formcontent.filter.enabled", false);
     defaults.put("spring.servlet.multipart.enabled", false);
