@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/payhub/payhub/connectors/rail"
@@ -34,6 +35,8 @@ func lookUp(ctx context.Context, r *Rail, l lookup, now time.Time) (none contrac
 	switch {
 	case !responded && result.State != rail.Pending:
 		return none, result
+	case !responded && open.invalid.Load() != nil:
+		return none, rail.Result{Scope: rail.ScopeOperation, Reason: invalidResponse(l.resource, *open.invalid.Load())}
 	case !responded:
 		return none, noResponseAbout(l.subject)
 	case response.Outcome == contract.Rejected:
@@ -53,6 +56,8 @@ type openLookup struct {
 	rail      *Rail
 	since     time.Time
 	responses chan contract.SchemeAnswer
+	// invalid is why a response was rejected; nil if none was.
+	invalid atomic.Pointer[string]
 }
 
 // startLookup returns nil if no response can come. The result is Pending if the switch has accepted the request.

@@ -107,13 +107,15 @@ func (t transfer) query(ctx context.Context) rail.Result {
 	case unproved:
 		return rail.Result{State: rail.Mismatch, Reason: "the scheme reports COMMITTED with a fulfilment that does not fit the condition"}
 	case p.Stage != rail.StageVerifying && p.Now.After(t.absentFrom().Add(t.pollEvery()*3/2)):
-		return rail.Result{State: rail.Mismatch, Reason: "the transfer has expired, and the switch does not report its outcome"}
+		const silence = "the transfer has expired, and the switch does not report its outcome"
+		return rail.Result{State: rail.Mismatch, Reason: reasonOfSilence(p.Memos, fspiop.Transfers, silence)}
 	case what != accepted:
 		return rail.Result{Reason: resultOf(what, err, "").Reason}
 	case p.Stage == rail.StageAccepted:
 		return rail.Result{State: rail.Pending, ProviderReference: t.id}
 	}
-	return rail.Result{Scope: rail.ScopeOperation, Reason: "the switch has not reported the outcome"}
+	reason := reasonOfSilence(p.Memos, fspiop.Transfers, "the switch has not reported the outcome")
+	return rail.Result{Scope: rail.ScopeOperation, Reason: reason}
 }
 
 // awaitOutcome gives the switch time to respond before an operator's decision takes effect.

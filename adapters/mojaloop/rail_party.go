@@ -104,7 +104,9 @@ func partyResponse(ctx context.Context, r *Rail, op rail.Operation, memo string)
 	}
 	if requests >= maxPartyRequests { // the payment's deadline decides whether there are more
 		p.Memos.Put(memoPartyRequests, 0)
-		return response, 0, noResponseAbout("the payee")
+		silence := noResponseAbout("the payee")
+		silence.Reason = reasonOfSilence(p.Memos, fspiop.Parties, silence.Reason)
+		return response, 0, silence
 	}
 	if err := recordNamedLookup(ctx, r.Participant, r.engine, op.Party, p.Journal); err != nil {
 		return response, 0, rail.Result{Scope: rail.ScopeOperation, Reason: "the lookup of the payee cannot be recorded"}
@@ -133,10 +135,15 @@ func partyResponse(ctx context.Context, r *Rail, op rail.Operation, memo string)
 func storeLateResponse(r *Rail, open *openLookup, journal int64, memo string) {
 	response, responded := open.await(r.life, open.timeout-partyLinger)
 	open.close()
+	late := railview.Memo{Name: memo, Value: response}
 	if !responded {
-		return
+		cause := open.invalid.Load()
+		if cause == nil {
+			return
+		}
+		late = railview.Memo{Name: invalidMemo(fspiop.Parties), Value: *cause}
 	}
-	if err := r.payments.Store(r.life, journal, railview.Memo{Name: memo, Value: response}); err != nil {
+	if err := r.payments.Store(r.life, journal, late); err != nil {
 		r.Log.Warn("the response to a party lookup cannot be stored", "error", err)
 	}
 }

@@ -201,7 +201,8 @@ func (q awaitedQuote) poll(p *rail.Payment) (wait time.Duration, _ rail.Result) 
 	case sent && left > 0:
 		return left, rail.Result{State: rail.Pending}
 	case request.Sent >= maxQuoteRequests && !signingOf(q.Participant).Recent:
-		return 0, rail.Result{State: rail.Rejected, Code: contract.CodeTimeout, Reason: "no quote came in time"}
+		reason := reasonOfSilence(p.Memos, fspiop.Quotes, reasonOfSilence(p.Memos, fspiop.FXQuotes, "no quote came in time"))
+		return 0, rail.Result{State: rail.Rejected, Code: contract.CodeTimeout, Reason: reason}
 	}
 	what, err := q.request()
 	var busy *sdk.Busy

@@ -109,6 +109,7 @@ var routes = map[route]handle{
 // ServeHTTP answers 202 (or 200 to a callback) when what came is in the log, and the API's error body otherwise.
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if problem := handleRequest(s, r); problem != nil {
+		noteRejection(s, r, problem)
 		s.refuse(w, r, problem)
 		return
 	}

@@ -101,7 +101,8 @@ func (c *Client) call(ctx context.Context, method, path string, header http.Head
 	}
 	if response.StatusCode/100 == 2 {
 		if err := json.Unmarshal(text, into); err != nil {
-			return response.StatusCode, fmt.Errorf("gsma: %s %s returned %d and no JSON object", method, path, response.StatusCode)
+			invalid := fmt.Errorf("gsma: %s %s returned %d and no JSON object", method, path, response.StatusCode)
+			return response.StatusCode, providertext.Wrap(invalid, "the body is not the API's JSON")
 		}
 		return response.StatusCode, nil
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/auth"
+	"github.com/payhub/payhub/internal/platform/rejection"
 )
 
 // Headers of the channel API. Where Payment Hub EE has several spellings, all are taken; problems name the first one.
@@ -92,6 +93,7 @@ func (a *API) caller(r *http.Request, names ...string) (tenant.Tenant, *Problem)
 	if _, admitted := auth.FromContext(r.Context()); !admitted && !t.SpokenForBy(nameShown(r)) { // an API on a listener of its own
 		return tenant.Tenant{}, problem(http.StatusForbidden, codeForbidden, "the client certificate is not one of the tenant's clients").at(headerTenant)
 	}
+	rejection.Note(r.Context()).Tenant = t.ID
 	return t, nil
 }
 

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 	"time"
 
 	"google.golang.org/grpc/codes"
@@ -14,6 +15,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/internal/rules/hooks"
+	"github.com/payhub/payhub/internal/platform/rejection"
 )
 
 // Problem is the error body of every endpoint, in the form of Payment Hub EE's PhErrorDTO.
@@ -62,6 +64,17 @@ func problem(status int, code, description string) *Problem {
 func (p *Problem) at(field string) *Problem {
 	p.Parameters = []KeyValue{{"field", field}}
 	return p
+}
+
+// describe leaves out the descriptions, which may quote the request.
+func (p *Problem) describe(note *rejection.Rejection) {
+	var fields []string
+	for _, parameter := range p.Parameters {
+		if parameter.Key == "field" {
+			fields = append(fields, parameter.Value)
+		}
+	}
+	note.Code, note.Field = p.Code, strings.Join(fields, ", ")
 }
 
 func userText(status int) string {

@@ -11,6 +11,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/execution/places"
 	"github.com/payhub/payhub/hub/internal/execution/receipts"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
+	"github.com/payhub/payhub/internal/platform/rejection"
 )
 
 // IncomingPath begins the path on which a rail's adapter reports money that has arrived. The tenant's id and the rail's follow.
@@ -28,6 +29,7 @@ func (a *API) RegisterIncoming(mux *http.ServeMux, all places.Set) {
 			denied.header = http.Header{"Www-Authenticate": {`Bearer realm="payhub"`}}
 			return denied
 		}
+		rejection.Note(r.Context()).FromRail(on.Place.Tenant, on.Place.Rail)
 		return a.receive(r, on)
 	}, a.patience))
 }

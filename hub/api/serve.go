@@ -11,6 +11,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk/trace"
 	"github.com/payhub/payhub/internal/platform/httpguard"
+	"github.com/payhub/payhub/internal/platform/rejection"
 )
 
 // reply is what an endpoint answers: a body with a status, or a problem.
@@ -41,6 +42,7 @@ func (a *API) serve(endpoint func(*http.Request) reply, patience time.Duration) 
 		status, body := answer.status, answer.body
 		if p := answer.problem; p != nil {
 			status, body = p.status, p
+			p.describe(rejection.Note(ctx))
 			if status == http.StatusTooManyRequests {
 				p.retryAfter += a.refusals.spread(a.now())
 			}

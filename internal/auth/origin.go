@@ -15,12 +15,17 @@ func Origin(ctx context.Context) string {
 		return origin
 	}
 	if a, ok := FromContext(ctx); ok {
-		if a.Via == "key" { // its name has the prefix
-			return a.Name
-		}
-		return a.Via + ":" + a.Name
+		return a.Origin()
 	}
 	return "anonymous"
+}
+
+// Origin returns the [Origin] of the subject's requests.
+func (s *Subject) Origin() string {
+	if s.Via == "key" { // its name has the prefix
+		return s.Name
+	}
+	return s.Via + ":" + s.Name
 }
 
 // KeyOrigin returns the [Origin] of the requests that were made with the API keys of a name.

@@ -204,6 +204,7 @@ var HTTPRules = map[string]Rule{
 
 	// Corrections and receivables.
 	"GET /api/v1/transfers/{id}/money":      byTenant(Read),
+	"GET /api/v1/rejections":                byTenant(Read),
 	"GET /api/v1/receivables":               byTenant(Read),
 	"POST /api/v1/transfers/{id}/correct":   byTenant(Money),
 	"POST /api/v1/transfers/{id}/recover":   byTenant(Money),

@@ -13,7 +13,7 @@ import (
 const eventsPerBlock = 128
 
 // noteEvent records a payment as it is after the entry with index i of a change.
-func noteEvent(t *transaction, key int64, change *PaymentChange, i int, p *payment.Payment, kind public.Change) {
+func noteEvent(t *transaction, key int64, change *PaymentChange, i int, p *payment.Payment, kind public.Change, traceParent string) {
 	if kind == public.Unchanged || i >= len(change.Positions) {
 		return
 	}
@@ -22,7 +22,13 @@ func noteEvent(t *transaction, key int64, change *PaymentChange, i int, p *payme
 	t.events = append(t.events, PaymentEvent{
 		Progress:    Progress{Position: change.Positions[i], Timestamp: change.Journal[i].At.UnixMilli()},
 		InstanceKey: key, Updated: kind == public.Updated, Tenants: public.Tenants(p), Snapshot: snapshot, topics: public.Topics(p),
+		TraceParent: traceParent,
 	})
+}
+
+func traceParentOf(facts map[string]json.RawMessage) (traceParent string) {
+	_ = json.Unmarshal(facts["traceparent"], &traceParent) // Anything but a string is none.
+	return traceParent
 }
 
 // writeEvents appends the transaction's events to the feed of its partition.

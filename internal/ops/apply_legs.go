@@ -58,15 +58,15 @@ func (t *transaction) paymentWithLegs(key int64, before *storedPayment, change *
 	} else {
 		changes.Observe(p)
 	}
+	if len(change.Facts) > 0 {
+		variables, _ := json.Marshal(change.Facts) // they are JSON
+		readLenient(variables, &f.Labels)
+	}
 	for i, e := range change.Journal {
 		foldEntry(p, e)
 		p.Terms.CallbackToken = "" // a secret that no reader of the store needs
 		t.noteSettlement(key, e)
-		noteEvent(t, key, change, i, p, changes.Observe(p))
-	}
-	if len(change.Facts) > 0 {
-		variables, _ := json.Marshal(change.Facts) // they are JSON
-		readLenient(variables, &f.Labels)
+		noteEvent(t, key, change, i, p, changes.Observe(p), f.Labels.TraceParent)
 	}
 	text, err := json.Marshal(legFacts{p, f.Labels})
 	if err != nil {

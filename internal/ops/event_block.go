@@ -19,6 +19,8 @@ type PaymentEvent struct {
 	// BatchOf is the tenant of an event that is about a batch, and whose snapshot is a [BatchSnapshot]. Such an event has no Tenants, so
 	// an earlier release skips it.
 	BatchOf string `json:"batchOf,omitempty"`
+	// TraceParent is that of the request that has ordered the payment, if it had one.
+	TraceParent string `json:"traceparent,omitempty"`
 	// Snapshot is the folded journal after the change, as JSON.
 	Snapshot []byte `json:"-"`
 

@@ -36,6 +36,6 @@ func noteLegacyEvents(t *transaction, key int64, folded []byte, startedAt int64,
 		}
 		p := journal.Translate(shown, status)
 		p.History.AcceptedAt, p.History.ChangedAt = startedAt, e.At.UnixMilli()
-		noteEvent(t, key, change, i, p, public.NewState)
+		noteEvent(t, key, change, i, p, public.NewState, "")
 	}
 }

@@ -40,7 +40,7 @@ func noteRequestEvents(t *transaction, key int64, known map[string]json.RawMessa
 			readLenient(e.Variables, &known)
 		}
 		if p := request.Payment(); p != nil {
-			noteEvent(t, key, change, i, p, changes.Observe(p))
+			noteEvent(t, key, change, i, p, changes.Observe(p), traceParentOf(known))
 		}
 		if request.Ended {
 			known[factRequestedBy], _ = json.Marshal(request.Terms.CreatedBy) // a string always has a JSON form

@@ -19,7 +19,7 @@ func TestARewindAccountsForEveryTable(t *testing.T) {
 	kept := []string{
 		"reconciliations", "reconciliation_files", "breaks", "break_cases", "break_notes", "statements", "statement_rows", "statement_layouts",
 		"bookings", "day_items", "day_figures", "day_signatures", "tenant_volumes_start", "topics", "goose_db_version",
-		"heartbeats", "work_notices", "webhook_deliveries",
+		"heartbeats", "work_notices", "rejections", "webhook_deliveries",
 	}
 	known := slices.Concat(corrected, kept)
 	for _, table := range slices.Concat(entityTables, partitionTables, progressTables) {

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/platform/rejection"
 )
 
 // Found is what a search came upon, a few of each kind, newest first.
@@ -20,6 +21,8 @@ type Found struct {
 	Messages  []Message  `json:"messages"`
 	// Others are batches, actions, breaks and reconciliations.
 	Others []Hit `json:"others,omitempty"`
+	// Rejections are requests that payhub has rejected.
+	Rejections []rejection.Rejection `json:"rejections,omitempty"`
 }
 
 // mostFound is how many of each kind a search gives, shortest how long a text must be that is looked for as the beginning of a
@@ -39,6 +42,9 @@ func (s *Store) Search(ctx context.Context, text string) (found Found, err error
 	}
 	found = Found{Transfers: []Transfer{}, Requests: []Transfer{}, Instances: []Instance{}, Incidents: []Incident{}, Inbound: []Inbound{}, Messages: []Message{}}
 	if found.Others, err = searchOthers(ctx, s, text); err != nil {
+		return found, err
+	}
+	if err := searchRejections(ctx, s, text, &found); err != nil {
 		return found, err
 	}
 	return found, errors.Join(s.searchPayments(ctx, text, &found), s.searchKey(ctx, text, &found), s.searchErrors(ctx, text, &found), s.searchMessages(ctx, text, &found))

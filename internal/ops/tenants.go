@@ -70,6 +70,7 @@ var tenantViews = []struct{ table, condition string }{
 	{"user_task_candidates", ofInstance},
 	{"decision_instances", ofInstance},
 	{"inbound", ofTenant},
+	{"rejections", ofTenant},
 	{"reconciliations", ofTenant},
 	{"breaks", "EXISTS (SELECT 1 FROM reconciliations AS own WHERE own.id = t.run)"},
 	{"break_cases", ofTenant},

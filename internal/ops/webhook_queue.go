@@ -27,6 +27,8 @@ type WebhookDelivery struct {
 	DueAt time.Time `json:"-"`
 	// Scope identifies the accounts that Event was rendered for. It is empty for all of a tenant's, and if an earlier release queued it.
 	Scope string `json:"-"`
+	// TraceParent is the trace that each attempt continues, or empty.
+	TraceParent string `json:"-"`
 }
 
 // WebhookAttempt is one request to a receiver. Error is empty if it succeeded.
@@ -93,7 +95,7 @@ type WebhookClaim struct {
 	Limit         int
 }
 
-const deliveryColumns = "event_id, event, state, failures, attempts, event_at, due_at, scope"
+const deliveryColumns = "event_id, event, state, failures, attempts, event_at, due_at, scope, trace"
 
 // Claim queues new events, moves the cursor and leases deliveries, in one transaction. Those with the fewest failures go first, so
 // events that a receiver always rejects block no others.
@@ -102,14 +104,14 @@ func (q WebhookQueue) Claim(ctx context.Context, c WebhookClaim) (leased []Webho
 		lock = `INSERT INTO webhook_cursors (webhook, tenant, next) VALUES (?, ?, '')
 			ON CONFLICT (webhook) DO UPDATE SET tenant = excluded.tenant`
 		enqueue = "INSERT INTO webhook_deliveries (webhook, " + deliveryColumns + `)
-			SELECT webhook, ?, ?, 'pending', 0, '[]', ?, ?, ? FROM webhook_cursors WHERE webhook = ? AND next = ? ON CONFLICT DO NOTHING`
+			SELECT webhook, ?, ?, 'pending', 0, '[]', ?, ?, ?, ? FROM webhook_cursors WHERE webhook = ? AND next = ? ON CONFLICT DO NOTHING`
 		lease = `UPDATE webhook_deliveries SET due_at = ? WHERE webhook = ? AND event_id IN (SELECT event_id FROM webhook_deliveries
 			WHERE webhook = ? AND state = 'pending' AND due_at <= ? ORDER BY failures, due_at, event_at LIMIT ?) RETURNING ` + deliveryColumns
 	)
 	write := script{lock: q.Webhook}
 	write.add(lock, q.Webhook, q.Tenant)
 	for _, d := range c.New {
-		write.add(enqueue, d.EventID, string(d.Event), d.At.UnixMilli(), c.Now.UnixMilli(), d.Scope, q.Webhook, c.From)
+		write.add(enqueue, d.EventID, string(d.Event), d.At.UnixMilli(), c.Now.UnixMilli(), d.Scope, d.TraceParent, q.Webhook, c.From)
 	}
 	write.add("UPDATE webhook_cursors SET next = ? WHERE webhook = ? AND next = ?", c.To, q.Webhook, c.From)
 	write.add(lease, c.LeaseEnd.UnixMilli(), q.Webhook, q.Webhook, c.Now.UnixMilli(), c.Limit)
@@ -122,7 +124,7 @@ func collectDeliveries(into *[]WebhookDelivery) func(row) error {
 		var d WebhookDelivery
 		var event, attempts []byte
 		var at, dueAt int64
-		err := r.Scan(&d.EventID, &event, &d.State, &d.Failures, &attempts, &at, &dueAt, &d.Scope)
+		err := r.Scan(&d.EventID, &event, &d.State, &d.Failures, &attempts, &at, &dueAt, &d.Scope, &d.TraceParent)
 		err = errors.Join(err, json.Unmarshal(attempts, &d.Attempts))
 		d.Event, d.At, d.DueAt = event, time.UnixMilli(at).UTC(), time.UnixMilli(dueAt).UTC()
 		*into = append(*into, d)

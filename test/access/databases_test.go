@@ -26,7 +26,7 @@ import (
 )
 
 // ofTheNode are the read routes that describe the running process and not its rows, so that a restart changes them.
-var ofTheNode = []string{"/api/v1/cluster", "/api/v1/doctor", "/api/v1/places", "/api/v1/events"}
+var ofTheNode = []string{"/api/v1/cluster", "/api/v1/doctor", "/api/v1/places", "/api/v1/events", "/api/v1/rejections"}
 
 // readQueries are the requests of a route beyond the one without a query.
 var readQueries = map[string][]string{

@@ -39,10 +39,14 @@ func TestATimelineShowsEachUserTheirOwnSide(t *testing.T) {
 			[2]string{"start", `{name: "first", grant: "cashback", amount: 1, wait: true}`},
 			[2]string{"start", `{name: "second", grant: "cashback", amount: 1}`})
 		green, blue := h.keyOf("greenbank", "zqcreator"), h.keyOf("bluebank", "blue")
-		receiver := hubtest.NewServer(t, http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
-		webhook := `{"url":"` + receiver.URL + `","types":["payment.committed"]}`
-		greenWebhook := h.want(http.StatusCreated, green("POST /v1/webhooks", webhook, "Idempotency-Key", "w")).field("id")
-		blueWebhook := h.want(http.StatusCreated, blue("POST /v1/webhooks", webhook, "Idempotency-Key", "w")).field("id")
+		receiver := hubtest.NewServer(t, http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+			if strings.Contains(r.Header.Get("traceparent"), traceID) && r.URL.Path == "/blue" {
+				t.Errorf("only the tenant that has ordered the payment may get its trace, but %s gets %v", r.URL.Path, r.Header)
+			}
+		}))
+		webhook := func(path string) string { return `{"url":"` + receiver.URL + path + `","types":["payment.committed"]}` }
+		greenWebhook := h.want(http.StatusCreated, green("POST /v1/webhooks", webhook("/green"), "Idempotency-Key", "w")).field("id")
+		blueWebhook := h.want(http.StatusCreated, blue("POST /v1/webhooks", webhook("/blue"), "Idempotency-Key", "w")).field("id")
 		created := green("POST /v1/payments", orderToBlue("10"), "Idempotency-Key", "paid", "traceparent", traceParent)
 		id := h.want(http.StatusCreated, created).field("id")
 
@@ -156,8 +160,9 @@ func TestATimelineSaysWhatAPaymentWaitsFor(t *testing.T) {
 			t.Fatalf("the hook lacks the caller's traceparent: %s", job.body)
 		}
 		key := regexp.MustCompile(`"jobKey":"(\d+)"`).FindStringSubmatch(job.body)[1]
-		thrown := `{"errorCode":"InvalidInput","errorMessage":"name is missing"}`
+		thrown := `{"errorCode":"InvalidInput","errorMessage":"name is missing","variables":{"invalidInput":[]}}`
 		h.want(http.StatusNoContent, h.as("hub", "POST /v2/jobs/"+key+"/error", thrown))
-		t.Log(h.show("green-operator", id, "(HOOK_FAILED)", "Screen: failed or interrupted", `"InvalidInput: name is missing"`))
+		t.Log(h.show("green-operator", id, "(HOOK_FAILED)", "a hook threw InvalidInput", "Screen: failed or interrupted",
+			`"InvalidInput: name is missing"`))
 	})
 }

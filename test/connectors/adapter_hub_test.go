@@ -41,8 +41,11 @@ func (a adapters) payThroughAHub() {
 	system := a.start("ams", a.startSystem) // The kit has left holds in the other one.
 	provider := a.freeAddress()
 	a.launch(".", executable.Path(a.T)+" sim rail sample --currency USD --listen "+provider)
-	hub := a.startHub(system, map[string]adapterProcess{"wallets": a.start("rail", a.startRail, "PROVIDER_URL=http://"+provider)})
-	hub.payOut("wallets")
+	rail := a.start("rail", a.startRail, "PROVIDER_URL=http://"+provider)
+	hub := a.startHub(system, map[string]adapterProcess{"wallets": rail}, "hooks: {payer: {screening: {process: screen}}}")
+	witnesses := a.startWitnesses(hub.process.Addresses.GRPC, hub.address)
+	requestID, paymentID := hub.payOut("wallets")
+	witnesses.follow(requestID, paymentID, hub.process, rail.Process)
 	hub.payBatch("wallets")
 	testkit.Succeeds(a.T, "the day is CLEAN", func() error {
 		out, err := run(a.T, a.dir, []string{"PAYHUB_HTTP_ADDRESS=" + hub.address}, executable.Path(a.T),
@@ -59,9 +62,10 @@ type adapterHub struct {
 	adapters
 	address string
 	system  adapterProcess
+	process *executable.Process
 }
 
-func (a adapters) startHub(system adapterProcess, rails map[string]adapterProcess) adapterHub {
+func (a adapters) startHub(system adapterProcess, rails map[string]adapterProcess, settings ...string) adapterHub {
 	access := "kind: http"
 	if !a.isPlain {
 		access += fmt.Sprintf(", tls: {cert: %q, key: %q, ca: %q}, oauth: {tokenUrl: %q, clientId: hub, clientSecret: s}",
@@ -71,17 +75,23 @@ func (a adapters) startHub(system adapterProcess, rails map[string]adapterProces
 	for id, rail := range rails {
 		listed = append(listed, fmt.Sprintf("{id: %s, url: %q, %s}", id, rail.url, access))
 	}
-	tenants := fmt.Sprintf("[{id: acme, accountSystem: {url: %q, %s}, rails: [%s]}]", system.url, access, strings.Join(listed, ", "))
-	hub := executable.Start(a.T, executable.Command(executable.Path(a.T), executable.Dev("--data", a.TempDir(), "--hub.tenants", tenants)...))
+	places := fmt.Sprintf("accountSystem: {url: %q, %s}, rails: [%s]", system.url, access, strings.Join(listed, ", "))
+	tenants := "[{id: acme, " + strings.Join(append(settings, places), ", ") + "}]"
+	flags := executable.Dev("--data", a.TempDir(), "--hub.tenants", tenants, "--flows", a.tests+"/testdata/hooks")
+	hub := executable.Start(a.T, executable.Command(executable.Path(a.T), flags...))
 	a.expect("PUT "+system.url+"/sandbox/accounts/1001", `{"name":"Test","msisdn":"99910000001","currency":"USD","balance":"50"}`, 200)
-	return adapterHub{a, hub.Addresses.HTTP, system}
+	return adapterHub{a, hub.Addresses.HTTP, system, hub}
 }
 
-// call uses the path as the idempotency key.
 func (h adapterHub) call(method, path, body string) string {
-	header := http.Header{"Platform-TenantId": {"acme"}, "Idempotency-Key": {path}, "Prefer": {"wait=5"}}
-	_, text := send(h.client, header, method+" http://"+h.address+path, body)
+	_, text := h.exchange(method, path, body)
 	return text
+}
+
+// exchange uses the path as the idempotency key.
+func (h adapterHub) exchange(method, path, body string) (*http.Response, string) {
+	header := http.Header{"Platform-TenantId": {"acme"}, "Idempotency-Key": {path}, "Prefer": {"wait=5"}, "Traceparent": {traceParent}}
+	return exchange(h.client, header, method+" http://"+h.address+path, body)
 }
 
 func (h adapterHub) hasBalance(amount string) bool {
@@ -94,8 +104,8 @@ func payoutOrder(rail, phone, amount string) string {
 }
 
 // payOut pays a wallet for which the provider loses its response.
-func (h adapterHub) payOut(rail string) {
-	body := h.call("POST", "/v1/payments", payoutOrder(rail, "99900000004", "10.25"))
+func (h adapterHub) payOut(rail string) (requestID, paymentID string) {
+	response, body := h.exchange("POST", "/v1/payments", payoutOrder(rail, "99900000004", "10.25"))
 	var created struct{ ID string }
 	if err := json.Unmarshal([]byte(body), &created); err != nil || created.ID == "" {
 		h.Fatalf("the payment was not created: %s", body)
@@ -103,6 +113,7 @@ func (h adapterHub) payOut(rail string) {
 	testkit.Eventually(h.T, "the payment is committed and debited", func() bool {
 		return strings.Contains(h.call("GET", "/v1/payments/"+created.ID, ""), `"COMMITTED"`) && h.hasBalance("39.75")
 	})
+	return response.Header.Get("X-Request-Id"), created.ID
 }
 
 // payBatch follows payOut, which must have made no submission.

@@ -138,23 +138,29 @@ func (a adapters) start(folder, command string, environment ...string) adapterPr
 
 // send sends a request such as "GET URL". Without a response it returns the status 0 and the error.
 func send(client *http.Client, header http.Header, request, body string) (status int, text string) {
+	response, text := exchange(client, header, request, body)
+	return response.StatusCode, text
+}
+
+// exchange is send for a caller that reads the response's headers.
+func exchange(client *http.Client, header http.Header, request, body string) (_ *http.Response, text string) {
 	method, url, _ := strings.Cut(request, " ")
 	r, err := http.NewRequest(method, url, strings.NewReader(body))
 	if err != nil {
-		return 0, err.Error()
+		return &http.Response{}, err.Error()
 	}
 	r.Header.Set("Content-Type", "application/json")
 	maps.Copy(r.Header, header)
 	response, err := client.Do(r)
 	if err != nil {
-		return 0, err.Error()
+		return &http.Response{}, err.Error()
 	}
 	defer response.Body.Close()
 	content, err := io.ReadAll(response.Body)
 	if err != nil {
-		return 0, err.Error()
+		return &http.Response{}, err.Error()
 	}
-	return response.StatusCode, string(content)
+	return response, string(content)
 }
 
 // expect sends a request with every header that a route may need, and checks the status and some parts of the response.

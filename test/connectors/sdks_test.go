@@ -62,7 +62,11 @@ func TestSDKs(t *testing.T) {
 			t.Parallel()
 			needs(t, language.needs...)
 			p := project{t, t.TempDir(), tests}
-			p.must(payhub, "connector", "new", "acme", "--language", language.name, "--dir", ".")
+			if language.name == "python" {
+				p.dir = pythonConnector(t)
+			} else {
+				p.must(payhub, "connector", "new", "acme", "--language", language.name, "--dir", ".")
+			}
 			// The JVM starts about twenty times, and needs half the CPU time without its optimising compiler.
 			out, err := run(t, p.dir, []string{quickJVM}, payhub, "connector", "test")
 			if t.Log("\n" + out); err != nil || strings.Count(out, "passed") != len(sdktest.Rows()) {
@@ -83,11 +87,13 @@ func pythonProbe(p project) []string {
 	tools := filepath.Dir(pythonWith(p.T))
 	p.must(".venv/bin/python", "-m", "unittest")
 	p.add("python/probe.py")
+	p.add("python/hook.py")
 	p.add("python/ruff.toml")
-	p.lint(tools+"/ruff", "check", "connector.py", "probe.py", "sdk")
-	p.lint(tools+"/ruff", "format", "--diff", "connector.py", "probe.py", "sdk")
+	p.lint(tools+"/ruff", "check", "connector.py", "probe.py", "hook.py", "sdk")
+	p.lint(tools+"/ruff", "format", "--diff", "connector.py", "probe.py", "hook.py", "sdk")
 	p.must(".venv/bin/pip", "install", "--quiet", "--no-deps", "--constraint", p.tests+"/python/requirements.txt", "types-grpcio")
-	p.lint(tools+"/mypy", "--strict", "--python-executable", ".venv/bin/python", "connector.py", "probe.py", "sdk/src/payhub_connector")
+	p.lint(tools+"/mypy", "--strict", "--python-executable", ".venv/bin/python",
+		"connector.py", "probe.py", "hook.py", "sdk/src/payhub_connector")
 	return []string{filepath.Join(p.dir, ".venv/bin/python"), "probe.py"}
 }
 

@@ -130,7 +130,11 @@ export function answers(text = (_, usual) => usual, xml = '', now = Date.now()) 
         outcome: 'void', reason: text('reason', 'closed'),
       }],
     },
-    search: { transfers, transactionRequests: [transfer(8, 'RECEIVED')], instances: [instance], incidents: [incident], inbound: [inbound], messages: [] },
+    search: { transfers, transactionRequests: [transfer(8, 'RECEIVED')], instances: [instance], incidents: [incident], inbound: [inbound], messages: [],
+      rejections: [{
+        requestId: text('requestId', 'req_1'), at: now, tenantId: text('tenantId', 'greenbank'), caller: text('caller', 'key:shop'), route: text('route', 'POST /v1/payments'),
+        status: 400, code: text('code', 'invalid_request'), field: text('field', 'amount'), omitted: 2,
+      }] },
   };
 }
 

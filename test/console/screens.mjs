@@ -130,6 +130,15 @@ export function screens() {
     await s.done();
   });
 
+  test('a rejected request is found by its id', async () => {
+    const rejected = await fetch(`${origin}/v1/payments?colour=red`, { headers: { 'Platform-TenantId': 'greenbank' } });
+    const id = rejected.headers.get('X-Request-Id');
+    await eventually('it is recorded', async () => (await call('GET', `/api/v1/rejections?requestId=${id}`)).items[0]);
+    const s = await open(`/search?q=${id}`);
+    await s.page.getByRole('region', { name: 'Rejected requests' }).getByText('colour').waitFor();
+    await s.done();
+  });
+
   test('a payment is found by what an operator has in hand', async () => {
     const s = await open('/');
     for (const text of [doubt, doubt.slice(0, 20), '42.00 USD']) {

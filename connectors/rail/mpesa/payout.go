@@ -18,6 +18,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/platform/plaintext"
 	"github.com/payhub/payhub/internal/platform/providertext"
+	"github.com/payhub/payhub/internal/platform/rejection"
 )
 
 // The last segments of an operation's callback addresses. A status query that fails must never be read as a payout that failed.
@@ -174,7 +175,10 @@ func (r *Rail) readPayout(op rail.Operation, request *http.Request, body []byte)
 		r.credentialRejected.Store(true)
 	}
 	switch {
-	case err != nil || code == "" || kind != resultPath && kind != statusPath:
+	case kind != resultPath && kind != statusPath:
+		return rail.Result{State: rail.Pending}
+	case err != nil || code == "":
+		rejection.Note(request.Context()).Cause = "the callback has no readable Result.ResultCode"
 		return rail.Result{State: rail.Pending}
 	case kind == statusPath:
 		return readStatus(op, message)

@@ -73,6 +73,9 @@ func (p problem) explain(reason string) string { return providertext.Append(reas
 func unlisted(reply wire.Reply) rail.Result {
 	p := problemOf(reply)
 	reason := p.explain(fmt.Sprintf("MTN returned HTTP %d with the code %.40q", reply.Status, p.Code))
+	if reply.Status == http.StatusOK && p.Code == "" {
+		reason = "MTN returned HTTP 200 with a body that is not its API's"
+	}
 	return rail.Result{Scope: rail.ScopeOfStatus(reply.Status), Busy: reply.Status == http.StatusTooManyRequests, Reason: reason}
 }
 

@@ -238,9 +238,9 @@ func rebuild(t *testing.T, address string, records []record.Record, atOnce int) 
 // tables asks for the tables that hold what happened; the others say how a store was made and read.
 var tables = map[string]string{
 	"sqlite": `SELECT name FROM sqlite_master WHERE type = 'table' AND name NOT LIKE 'sqlite%'
-		AND name NOT IN ('goose_db_version', 'chains', 'topics', 'heartbeats') ORDER BY name`,
+		AND name NOT IN ('goose_db_version', 'chains', 'topics', 'heartbeats', 'rejections') ORDER BY name`,
 	"pgx": `SELECT table_name FROM information_schema.tables WHERE table_schema = current_schema()
-		AND table_name NOT IN ('goose_db_version', 'chains', 'topics', 'heartbeats')
+		AND table_name NOT IN ('goose_db_version', 'chains', 'topics', 'heartbeats', 'rejections')
 		ORDER BY table_name COLLATE "C"`,
 }
 

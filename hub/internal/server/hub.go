@@ -16,6 +16,9 @@ import (
 
 // startHub serves the payment API, the scheme connectors, the operations API and the console. gateway and store may be nil.
 func startHub(h *Host, gateway *ownGateway, store *ops.Store) (err error) {
+	if h.listeners.rejections, err = startRejections(h.node, store); err != nil {
+		return err
+	}
 	var payments *paymentParts
 	var callbacks []string
 	if len(h.Hub.Tenants) > 0 {

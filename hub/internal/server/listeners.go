@@ -23,6 +23,7 @@ import (
 	"github.com/payhub/payhub/internal/platform/certificate"
 	"github.com/payhub/payhub/internal/platform/httpguard"
 	"github.com/payhub/payhub/internal/platform/network"
+	"github.com/payhub/payhub/internal/platform/rejection"
 )
 
 // The names of listeners, as in the addresses file.
@@ -66,6 +67,8 @@ type listeners struct {
 	common map[string]http.Handler
 	// endpoints collects what a generation serves, by listener. It is nil outside a generation.
 	endpoints map[string]endpoint
+	// rejections is nil unless the node has the role hub and an operations store.
+	rejections *rejection.Recorder
 	// draining ends when the first listener stops, so that long polls return.
 	draining context.Context
 	drain    context.CancelFunc
@@ -172,7 +175,7 @@ func (l *listeners) serveRoutes() {
 	}
 	l.routes.HandleFunc("/", unknown)
 	handler := httpguard.RateLimit(l.node.Gateway.Security.RateLimit, time.Now, l.node.telemetry.Instrument(l.routes))
-	handler = l.access.HTTP(handler)
+	handler = l.rejections.Watch(l.recordedRoute, l.access.HTTP(handler))
 	// Payment Hub EE's callers end some of its paths in a slash.
 	l.serve(listenHTTP, httpguard.TrimSlash(handler, "/channel/", "/batch", "/accounts/", "/api/v1/"))
 }
@@ -200,7 +203,7 @@ func (l *listeners) serveCallbacks(paths []string) error {
 	if err := l.bind(listenCallbacks, c.Listen); err != nil {
 		return err
 	}
-	l.serveTLS(listenCallbacks, l.node.telemetry.Instrument(mux), security)
+	l.serveTLS(listenCallbacks, l.rejections.Watch(l.recordedRoute, l.node.telemetry.Instrument(mux)), security)
 	return nil
 }
 
@@ -219,7 +222,7 @@ func (l *listeners) serveTLS(name string, handler http.Handler, security *tls.Co
 	// Schemes and providers call under names of their choosing, and a rejected callback would leave a payment in doubt.
 	strict := name != listenScheme && name != listenCallbacks && (len(s.Hosts) > 0 || n.dev && security == nil)
 	handler = httpguard.Browsers(httpguard.Hosts{Names: s.Hosts, Strict: strict}, handler)
-	if name == listenHTTP {
+	if name == listenHTTP || name == listenCallbacks || name == listenScheme {
 		handler = httpguard.Identify(handler)
 	}
 	server := &http.Server{Handler: handler, TLSConfig: security, ReadTimeout: requestTimeout, ErrorLog: slog.NewLogLogger(n.log.Handler(), slog.LevelDebug)}

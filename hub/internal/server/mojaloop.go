@@ -87,7 +87,8 @@ func serveScheme(n *node, l *listeners, handler http.Handler) error {
 	if err := bindScheme(n, l); err != nil {
 		return err
 	}
-	l.serveTLS(listenScheme, handler, security)
+	anyRoute := func(*http.Request) string { return "scheme.listen" }
+	l.serveTLS(listenScheme, l.rejections.Watch(anyRoute, handler), security)
 	return nil
 }
 

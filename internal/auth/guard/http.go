@@ -14,6 +14,7 @@ import (
 
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/platform/httpguard"
+	"github.com/payhub/payhub/internal/platform/rejection"
 )
 
 // HTTP guards the HTTP listener. It serves /auth/ itself.
@@ -90,6 +91,7 @@ func (g *gate) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	entry.Who, entry.Via = subject.Name, subject.Via
 	rule := g.rule.For(subject)
+	noteCaller(r.Context(), subject)
 	if err := admit(subject, rule, r); err != nil {
 		entry.Outcome, entry.Status, entry.Reason = denied, "403", err.Error()
 		g.Trail.record(entry)
@@ -104,6 +106,15 @@ func (g *gate) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		defer cancel()
 	}
 	g.serve(w, r.WithContext(ctx), subject, entry)
+}
+
+// noteCaller names the caller of a request that may yet be rejected. If it has several tenants, the handler adds the request's.
+func noteCaller(ctx context.Context, subject *auth.Subject) {
+	note := rejection.Note(ctx)
+	note.Caller = subject.Origin()
+	if tenants, _ := subject.Tenants(auth.Pay); len(tenants) == 1 {
+		note.Tenant = tenants[0]
+	}
 }
 
 func admit(subject *auth.Subject, rule auth.Rule, r *http.Request) error {

@@ -52,7 +52,7 @@ var (
 	})
 	StoreUpkeep = declare(Job{
 		Name: "operations-store-upkeep", Interval: time.Minute, Deadline: time.Hour,
-		Deletes: "the tenants' counts by minute after two hours",
+		Deletes: "the tenants' counts by minute after two hours, and rejected requests after seven days",
 	})
 	WebhookRetention = declare(Job{
 		Name: "webhook-retention", Interval: 10 * time.Minute, Deadline: 30 * time.Minute,

@@ -13,7 +13,7 @@ func PaymentCommand(a *kit.App) *cobra.Command {
 		transferCreateCommand(a), transferShowCommand(a), transferListCommand(a), transferSuspenseCommand(a), transferCancelCommand(a),
 		transferRetryCommand(a), transferDecideCommand(a), transferRefundCommand(a), transferAssignCommand(a), transferReturnCommand(a),
 		transferMoneyCommand(a), transferCorrectCommand(a), transferUndoCommand(a),
-		transferReceivablesCommand(a), transferRecoverCommand(a), transferWriteOffCommand(a))
+		transferReceivablesCommand(a), transferRecoverCommand(a), transferWriteOffCommand(a), rejectionsCommand(a))
 	c.Aliases = []string{"transfer"} // the name in earlier releases
 	return c
 }

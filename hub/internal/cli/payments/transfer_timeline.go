@@ -37,6 +37,10 @@ func findPayment(ctx context.Context, a *kit.App, text string) (id string, _ *op
 	}
 	switch ids = slices.Compact(ids); len(ids) {
 	case 0:
+		if r := found.Rejections; len(r) > 0 && r[0].RequestID == text {
+			cause := fmt.Sprintf("the request to %s got %s", r[0].Route, rejectionText(&r[0]))
+			return "", nil, kit.Failed("payment show", cause, "see payhub payment rejections --request "+text)
+		}
 		return text, nil, nil
 	case 1:
 		return ids[0], transferDetails(ctx, a, ids[0]), nil

@@ -26,6 +26,8 @@ type Event struct {
 	Batch *Batch `json:"-"`
 	// RepeatedAt is when the feed got an outcome again after a restore, and zero for any other event. Timestamp stays the original one.
 	RepeatedAt time.Time `json:"-"`
+	// TraceParent is that of the payment's order. Only a viewer who may see the order gets it.
+	TraceParent string `json:"-"`
 }
 
 // MarshalJSON implements json.Marshaler.
@@ -74,6 +76,9 @@ func (f Feed) showPayment(ctx context.Context, stored *ops.PaymentEvent, p *paym
 	e := Event{
 		ID:   public.EventID(p.Terms.TransactionID, stored.InstanceKey, p.History.Length, stored.Timestamp),
 		Type: "payment.updated", Timestamp: time.UnixMilli(stored.Timestamp).UTC(), Data: public.Of(p, viewer),
+	}
+	if stored.TraceParent != "" && viewer.SightOf(p).Order {
+		e.TraceParent = stored.TraceParent
 	}
 	if !stored.Updated {
 		e.ID = cmp.Or(public.OutcomeID(p), e.ID)

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/connectors/sdk/trace"
 	"github.com/payhub/payhub/hub/callback"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment/public"
@@ -49,6 +50,9 @@ func (s *sender) attempt(ctx context.Context, caller *callback.Caller, w webhook
 		err = errWithheld
 	default:
 		r.sent = true
+		if span, isTraced := trace.Parse(d.TraceParent, ""); isTraced {
+			ctx = trace.Recording(trace.With(ctx, span), s.Record)
+		}
 		r.status, err = caller.Post(ctx, w.Tenant, w.URL, s.Key.sign(w, d.EventID, d.Event, began), d.Event)
 	}
 	if refused, ok := errors.AsType[*callback.Refused](err); ok {

@@ -64,7 +64,9 @@ func (r *reader) read(ctx context.Context, w webhook, viewer public.Viewer, clai
 		if err != nil {
 			return 0, err
 		}
-		claim.New = append(claim.New, ops.WebhookDelivery{EventID: e.ID, Event: body, At: cmp.Or(e.RepeatedAt, e.Timestamp), Scope: r.scope})
+		claim.New = append(claim.New, ops.WebhookDelivery{
+			EventID: e.ID, Event: body, At: cmp.Or(e.RepeatedAt, e.Timestamp), Scope: r.scope, TraceParent: e.TraceParent,
+		})
 	}
 	if page.Topics != nil {
 		r.isUnresolved = page.Unresolved

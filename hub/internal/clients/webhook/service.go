@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/connectors/sdk/trace"
 	"github.com/payhub/payhub/hub/callback"
 	"github.com/payhub/payhub/hub/internal/clients/feed"
 	"github.com/payhub/payhub/hub/internal/records/register"
@@ -33,6 +34,8 @@ type Config struct {
 	Tenants *tenant.Directory
 	Network callback.Network
 	Key     Key
+	// Record exports the span of a delivery. It may be nil.
+	Record trace.Recorder
 	// WritesFormat reports whether the cluster writes a data format or a later one.
 	WritesFormat func(ctx context.Context, format int) (bool, error)
 	// Accounts returns those that a caller is limited to now; none once its key has expired or was revoked.

@@ -131,7 +131,11 @@ func awaitLookup(ctx context.Context, d *delivery, lookup *payment.Lookup, l pay
 	if answer.pending > 0 {
 		return d.wait(partial(lookup), answer.pending, "waiting for the quote of "+subject), true
 	}
-	waitsFor := "the lookup of " + subject + " got no response"
+	failure, cause := "the lookup of "+subject+" got no response", ""
+	if l.OnRail() && answer.Result.Reason != "" { // An account system's reason is not written for callers.
+		failure, cause = "the lookup of "+subject+" got no usable response", ": "+answer.Result.Reason
+	}
+	waitsFor := failure + cause
 	// The journal has no start of a lookup that has followed a claim in the same delivery. The next delivery records one.
 	since := cmp.Or(p.Draft.Since, d.Now)
 	expiresAt := expiresAt(ctx, d, since, answer.Busy)
@@ -143,7 +147,7 @@ func awaitLookup(ctx context.Context, d *delivery, lookup *payment.Lookup, l pay
 		expiresAt = never
 	}
 	if d.Now >= expiresAt {
-		lookup.Rejection = &payment.Rejection{Code: contract.CodeTimeout, Reason: waitsFor + " in time", Step: lookupStep(l, false)}
+		lookup.Rejection = &payment.Rejection{Code: contract.CodeTimeout, Reason: failure + " in time" + cause, Step: lookupStep(l, false)}
 		return Verdict{}, false
 	}
 	pause := pollPause(d, since, expiresAt)

@@ -19,6 +19,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/execution/executor"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/platform/httpguard"
+	"github.com/payhub/payhub/internal/platform/rejection"
 )
 
 // CallbackPath begins the path of every callback. The path has a secret, so it must not be logged.
@@ -276,7 +277,14 @@ func (c Callbacks) read(ctx context.Context, call callback, owner int64, p *paym
 	}
 	ctx, cancel := context.WithTimeout(ctx, callbackTimeout/2) // a rail's own query must leave time to store the result
 	defer cancel()
-	return readCallback(ctx, on, executor.RailOperation(owner, p, o), call.request, call.body)
+	note := rejection.Note(ctx)
+	note.FromRail(at.Tenant, at.Rail)
+	note.Subject, note.Cause = p.Terms.TransactionID, ""
+	proven := readCallback(ctx, on, executor.RailOperation(owner, p, o), call.request, call.body)
+	if proven.State == rail.Unknown {
+		note.Cause = proven.Reason
+	}
+	return proven
 }
 
 func appendSignal(ctx context.Context, engine Engine, owner int64, o *payment.Operation, notice *payment.Result) error {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"crypto/subtle"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
@@ -15,6 +16,7 @@ import (
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/platform/httpguard"
+	"github.com/payhub/payhub/internal/platform/rejection"
 )
 
 // EventsPath begins the path of a rail's own handler. One of the rail's keys follows, so the path must not be logged. It has no id,
@@ -48,7 +50,17 @@ func (s Set) authenticate(w http.ResponseWriter, r *http.Request) *Configured {
 		httpguard.Reject(w, http.StatusUnauthorized, "this needs one of the rail's incomingKeys as a bearer token")
 		return nil
 	}
+	rejection.Note(r.Context()).FromRail(on.Place.Tenant, on.Place.Rail)
 	return on
+}
+
+// rejectInvalid rejects a rail's message. The record names the payment if the body has a readable reference.
+func rejectInvalid(w http.ResponseWriter, r *http.Request, body []byte, cause error) {
+	var named struct{ Reference string }
+	_ = json.Unmarshal(body, &named) // Any other body names no payment.
+	note := rejection.Note(r.Context())
+	note.Subject, note.Cause = transactionOf(rail.ExpandReference(named.Reference)), cause.Error()
+	httpguard.Reject(w, http.StatusBadRequest, cause.Error())
 }
 
 // Listen connects the rails that have keys and a handler of their own, and adds their route to a mux.
@@ -64,6 +76,7 @@ func (s Set) Listen(mux *http.ServeMux, intake Intake) {
 			httpguard.Reject(w, http.StatusNotFound, "no rail has this address")
 			return
 		}
+		rejection.Note(r.Context()).FromRail(s[i].Place.Tenant, s[i].Place.Rail)
 		inner := r.Clone(r.Context())
 		inner.URL.Path, inner.URL.RawPath = "/"+r.PathValue("path"), ""
 		recorded := &statusRecorder{ResponseWriter: w}

@@ -19,7 +19,6 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/execution/executor"
 	"github.com/payhub/payhub/internal/payment"
-	"github.com/payhub/payhub/internal/platform/httpguard"
 )
 
 // ResultsPath begins the path to which an adapter pushes results. The tenant's id and the rail's follow.
@@ -39,7 +38,7 @@ func (c pushes) serve(w http.ResponseWriter, r *http.Request) {
 	body, unread := io.ReadAll(http.MaxBytesReader(w, r.Body, maxCallbackBytes))
 	push, invalid := railhttp.ReadPush(body)
 	if err := cmp.Or(unread, invalid); err != nil {
-		httpguard.Reject(w, http.StatusBadRequest, err.Error())
+		rejectInvalid(w, r, body, err)
 		return
 	}
 	matched, err := c.accept(r.Context(), on, push)

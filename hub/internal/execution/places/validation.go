@@ -104,7 +104,7 @@ func (s Set) ServeValidations(mux *http.ServeMux, v Validator) {
 		body, unread := io.ReadAll(http.MaxBytesReader(w, r.Body, maxCallbackBytes))
 		in, malformed := railhttp.ReadValidation(body)
 		if err := cmp.Or(unread, malformed); err != nil {
-			httpguard.Reject(w, http.StatusBadRequest, err.Error())
+			rejectInvalid(w, r, body, err)
 			return
 		}
 		ctx, cancel := context.WithTimeout(r.Context(), validationTimeout)

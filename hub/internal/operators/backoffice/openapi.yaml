@@ -2193,6 +2193,25 @@ paths:
             application/json:
               schema: {$ref: "#/components/schemas/Whereabouts"}
         default: {$ref: "#/components/responses/Problem"}
+  /api/v1/rejections:
+    get:
+      operationId: listRejections
+      tags: [lists]
+      summary: "The requests of payment clients and rails that payhub has rejected, newest first"
+      description: "The latest 1,000 of each caller are kept for seven days."
+      parameters:
+        - {name: requestId, in: query, schema: {type: string}, description: "the X-Request-Id of the response"}
+        - {name: caller, in: query, schema: {type: string}, description: "such as key:NAME, rail:ID or anonymous"}
+        - {name: tenant, in: query, schema: {type: string}}
+        - {$ref: "#/components/parameters/Limit"}
+        - {$ref: "#/components/parameters/After"}
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json:
+              schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/RejectedRequest"}}, next: {type: string}}}
+        default: {$ref: "#/components/responses/Problem"}
   /api/v1/receivables:
     get:
       operationId: listReceivables
@@ -3449,6 +3468,20 @@ components:
         account: {type: string, description: "the holder's or the debtor's"}
         rail: {type: string, description: "set for money that was paid out"}
         amount: {$ref: "#/components/schemas/Amount"}
+    RejectedRequest:
+      type: object
+      required: [requestId, at, caller, route, status, code]
+      properties:
+        requestId: {type: string}
+        at: {type: integer, format: int64}
+        tenantId: {type: string, description: "absent if the request was rejected before its tenant was verified"}
+        caller: {type: string}
+        route: {type: string}
+        status: {type: integer, description: "200 for a rail's callback that was acknowledged and could not be used"}
+        code: {type: string}
+        field: {type: string, description: "the invalid fields; a viewer gets none"}
+        cause: {type: string, description: "only for a rail's message; a viewer gets none"}
+        omitted: {type: integer, description: "the caller's further rejections in the same second that were not recorded"}
     Receivable:
       type: object
       required: [transactionId, processInstanceKey, leg, tenantId, amount, owed, since]
@@ -4932,6 +4965,7 @@ components:
         incidents: {type: array, items: {$ref: "#/components/schemas/Incident"}}
         inbound: {type: array, items: {$ref: "#/components/schemas/Inbound"}}
         messages: {type: array, items: {$ref: "#/components/schemas/Message"}}
+        rejections: {type: array, items: {$ref: "#/components/schemas/RejectedRequest"}}
         others: {type: array, items: {type: object, required: [kind, id], properties: {kind: {type: string, enum: [batches, actions, breaks, reconciliations]}, id: {type: string}}}}
     ErrorCode:
       type: object

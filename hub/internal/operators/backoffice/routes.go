@@ -82,6 +82,7 @@ func (a *API) lists(s subjects) []route {
 		{"GET /api/v1/transfers/{id}/timeline", s.transfers.showTimeline},
 		{"GET /api/v1/transfers/{id}/money", a.showWhereabouts},
 		{"GET /api/v1/receivables", a.listReceivables},
+		{"GET /api/v1/rejections", a.listRejections},
 		{"GET /api/v1/suspense", s.transfers.listSuspense},
 		{"GET /api/v1/instances", s.instances.listInstances},
 		{"GET /api/v1/instances/{key}", s.instances.showInstance},

@@ -21,6 +21,7 @@ func (a *API) search(r *request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
+	maskRejections(ctx, found.Rejections)
 	if !auth.Masked(ctx) { // a hit would reveal a name that the caller may not see
 		named, err := ops.NewPaymentRecords(a.store).OfHolder(ctx, text)
 		if err != nil {

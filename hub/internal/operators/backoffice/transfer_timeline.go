@@ -44,6 +44,9 @@ func (a *transferAPI) showTimeline(r *request) (any, error) {
 	if facts.Webhooks, err = ops.DeliveriesOf(ctx, a.store, detail.Transfer, timeline.ChangeTimes(facts)); err != nil {
 		return nil, err
 	}
+	if facts.Rejections, err = ops.RejectionsAbout(ctx, a.store, detail.Transfer); err != nil {
+		return nil, err
+	}
 	var result Timeline
 	if facts.Callbacks, err = a.callbackAttempts(ctx, detail.Transfer); err != nil {
 		result.Incomplete = true

@@ -4,13 +4,16 @@ package timeline
 
 import (
 	"cmp"
+	"net/http"
 	"reflect"
 	"slices"
+	"strings"
 
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/platform/rejection"
 )
 
 // Facts are what one user may see of a payment.
@@ -23,6 +26,8 @@ type Facts struct {
 	Sequels   []ops.Transfer
 	Callbacks []Callback
 	Webhooks  []ops.PaymentDelivery
+	// Rejections are the messages of rails that payhub has not accepted.
+	Rejections []rejection.Rejection
 	// Rails are those of the payment that this node has, by id.
 	Rails map[string]Rail
 }
@@ -47,7 +52,7 @@ func Of(f Facts) []Entry {
 	for _, flow := range f.Flows {
 		past = append(past, flow.steps()...)
 	}
-	past = slices.Concat(past, requests, incidentEntries(f), outcomeEntries(f.Transfer), sequelEntries(f))
+	past = slices.Concat(past, requests, rejectionEntries(f), incidentEntries(f), outcomeEntries(f.Transfer), sequelEntries(f))
 	for _, a := range f.Actions {
 		past = append(past, actionEntries(a)...)
 	}
@@ -98,6 +103,20 @@ func requestEntry(t ops.Transfer) Entry {
 	}
 	e.By, e.Reference, e.Amount = t.Details.CreatedBy, t.Details.RequestID, contract.Amount{Value: t.Amount, Currency: t.Currency}
 	return e
+}
+
+func rejectionEntries(f Facts) (entries []Entry) {
+	for _, r := range f.Rejections {
+		key := "message.rejected"
+		if r.Status < http.StatusBadRequest {
+			key = "message.unusable"
+		}
+		sender := strings.TrimPrefix(r.Caller, rejection.RailPrefix)
+		e := newEntry(r.At, Operation, key, values{"sender": sender, "route": r.Route, "error": r.Code})
+		e.Detail = r.Cause
+		entries = append(entries, e)
+	}
+	return entries
 }
 
 func incidentEntries(f Facts) (entries []Entry) {

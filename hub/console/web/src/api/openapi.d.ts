@@ -1901,6 +1901,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/rejections": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * The requests of payment clients and rails that payhub has rejected, newest first
+         * @description The latest 1,000 of each caller are kept for seven days.
+         */
+        get: operations["listRejections"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/receivables": {
         parameters: {
             query?: never;
@@ -3092,6 +3112,24 @@ export interface components {
             /** @description set for money that was paid out */
             rail?: string;
             amount: components["schemas"]["Amount"];
+        };
+        RejectedRequest: {
+            requestId: string;
+            /** Format: int64 */
+            at: number;
+            /** @description absent if the request was rejected before its tenant was verified */
+            tenantId?: string;
+            caller: string;
+            route: string;
+            /** @description 200 for a rail's callback that was acknowledged and could not be used */
+            status: number;
+            code: string;
+            /** @description the invalid fields; a viewer gets none */
+            field?: string;
+            /** @description only for a rail's message; a viewer gets none */
+            cause?: string;
+            /** @description the caller's further rejections in the same second that were not recorded */
+            omitted?: number;
         };
         Receivable: {
             transactionId: string;
@@ -4756,6 +4794,7 @@ export interface components {
             incidents: components["schemas"]["Incident"][];
             inbound: components["schemas"]["Inbound"][];
             messages: components["schemas"]["Message"][];
+            rejections?: components["schemas"]["RejectedRequest"][];
             others?: {
                 /** @enum {string} */
                 kind: "batches" | "actions" | "breaks" | "reconciliations";
@@ -8861,6 +8900,40 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["Whereabouts"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listRejections: {
+        parameters: {
+            query?: {
+                /** @description the X-Request-Id of the response */
+                requestId?: string;
+                /** @description such as key:NAME, rail:ID or anonymous */
+                caller?: string;
+                tenant?: string;
+                /** @description page size, 1 to 1000; default 50 */
+                limit?: components["parameters"]["Limit"];
+                /** @description the cursor in the previous page's next */
+                after?: components["parameters"]["After"];
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": {
+                        items: components["schemas"]["RejectedRequest"][];
+                        next?: string;
+                    };
                 };
             };
             default: components["responses"]["Problem"];

@@ -6,6 +6,7 @@
   import Answer from '../parts/Answer.svelte';
   import Badge from '../parts/Badge.svelte';
   import Empty from '../parts/Empty.svelte';
+  import Rejections from '../parts/Rejections.svelte';
   import TransferRows from '../parts/TransferRows.svelte';
   import { go, part, route, to } from '../route.svelte';
   import { t } from '../texts/index.svelte';
@@ -13,16 +14,17 @@
   const text = $derived(route.query.get('q') ?? '');
   const found = load(s => payhub.search(text, s));
 
-  const size = (f: Found) => f.transfers.length + f.transactionRequests.length + f.instances.length + f.incidents.length + f.inbound.length + (f.others?.length ?? 0);
+  const size = (f: Found) => f.transfers.length + f.transactionRequests.length + f.instances.length + f.incidents.length + f.inbound.length + (f.others?.length ?? 0)
+    + (f.rejections?.length ?? 0);
   const most = 10; // the server's limit for each list
-  const cut = (f: Found) => [f.transfers, f.transactionRequests, f.instances, f.incidents, f.inbound].some(list => list.length >= most);
+  const cut = (f: Found) => [f.transfers, f.transactionRequests, f.instances, f.incidents, f.inbound, f.rejections ?? []].some(list => list.length >= most);
   // What is found alone is what was looked for. A payment comes with its instance; then the payment counts.
   $effect(() => {
     const f = found.data;
     if (!f || found.busy) return;
     const other = f.others?.find(hit => hit.id === text.trim() || size(f) === 1);
     if (other) go(to(`/${other.kind}/${part(other.id)}`), true);
-    else if (!f.others && f.transfers.length === 1 && !f.transactionRequests.length && !f.inbound.length) go(to('/payments/' + part(idOf(f.transfers[0]))), true);
+    else if (!f.others && !f.rejections && f.transfers.length === 1 && !f.transactionRequests.length && !f.inbound.length) go(to('/payments/' + part(idOf(f.transfers[0]))), true);
     else if (size(f) === 1 && f.transactionRequests.length) go(to('/payments/' + part(idOf(f.transactionRequests[0]))), true);
     else if (size(f) === 1 && f.instances.length) go(to('/instances/' + f.instances[0].processInstanceKey), true);
     else if (size(f) === 1 && f.inbound.length) go(to('/inbox/' + part(f.inbound[0].key)), true);
@@ -42,6 +44,7 @@
       {/if}
       {#if f.transfers.length}<section class="card"><header><h2>{t('payments')}</h2></header><TransferRows transfers={f.transfers} label={t('payments')} /></section>{/if}
       {#if f.transactionRequests.length}<section class="card"><header><h2>{t('requests')}</h2></header><TransferRows transfers={f.transactionRequests} label={t('requests')} /></section>{/if}
+      {#if f.rejections}<Rejections rejections={f.rejections} />{/if}
       {#if f.inbound.length}<section class="card"><header><h2>{t('inbox')}</h2></header><ul>{#each f.inbound as m (m.processInstanceKey)}<li><Badge kind="inbox" value={m.outcome} /><a href={to('/inbox/' + part(m.key))}>{m.name}</a><span class="soft">{m.source}</span></li>{/each}</ul></section>{/if}
       {#if f.incidents.length}<section class="card"><header><h2>{t('incidents')}</h2></header><ul>{#each f.incidents as i (i.incidentKey)}<li><a href={to('/instances/' + i.processInstanceKey)}>{words(i.elementId)}</a><span class="soft wrap">{i.errorMessage}</span></li>{/each}</ul></section>{/if}
       {#if f.instances.length}<section class="card"><header><h2>{t('search.instances')}</h2></header><ul>{#each f.instances as i (i.processInstanceKey)}<li><Badge kind="instance" value={i.hasIncident ? 'INCIDENT' : i.state} /><a href={to('/instances/' + i.processInstanceKey)}>{words(i.processDefinitionId)}</a><span class="mono soft">{i.processInstanceKey}</span></li>{/each}</ul></section>{/if}

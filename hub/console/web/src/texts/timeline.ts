@@ -34,6 +34,8 @@ export const timelineEn = {
   'entry.operation.unknown': '{operation} at {place}: the result is not known',
   'entry.incident': '{step}: stopped with an incident',
   'entry.incident.resolved': '{step}: the incident is resolved',
+  'entry.message.rejected': 'Message from {sender} to {route}: rejected by payhub ({error})',
+  'entry.message.unusable': 'Message from {sender}: acknowledged, but not usable',
   'entry.action': '{action}: requested',
   'entry.action.decision': '{action} “{decision}”: requested',
   'entry.action.approved': '{action}: approved',

@@ -3,7 +3,10 @@ package rest
 import (
 	"fmt"
 	"net/http"
+	"strings"
 	"time"
+
+	"github.com/payhub/payhub/internal/platform/rejection"
 )
 
 // Code identifies a kind of error. Each code has one HTTP status.
@@ -71,6 +74,15 @@ type FieldError struct {
 
 // Error implements error.
 func (p *Problem) Error() string { return p.Detail }
+
+// describe leaves out the details, which may quote the request.
+func (p *Problem) describe(note *rejection.Rejection) {
+	var fields []string
+	for _, e := range p.Errors {
+		fields = append(fields, e.Field)
+	}
+	note.Code, note.Field = string(p.Code), strings.Join(fields, ", ")
+}
 
 // Errorf returns a problem with the status of its code.
 func Errorf(code Code, format string, args ...any) *Problem {

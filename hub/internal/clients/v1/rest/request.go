@@ -20,6 +20,7 @@ import (
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/payment/public"
+	"github.com/payhub/payhub/internal/platform/rejection"
 )
 
 const (
@@ -44,6 +45,7 @@ func (s *Server) read(route Route, r *http.Request) (*Request, error) {
 	if err != nil {
 		return nil, err
 	}
+	rejection.Note(r.Context()).Tenant = t.ID
 	if !isText(r.URL.Path) {
 		return nil, Errorf(NotFound, "no id has such characters")
 	}

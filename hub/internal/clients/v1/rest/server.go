@@ -21,6 +21,7 @@ import (
 	"github.com/payhub/payhub/hub/signature"
 	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/platform/httpguard"
+	"github.com/payhub/payhub/internal/platform/rejection"
 )
 
 // The defaults of a route.
@@ -97,6 +98,7 @@ func (s *Server) serve(route Route, w http.ResponseWriter, r *http.Request) {
 	}
 	if err != nil {
 		p := problemOf(err)
+		p.describe(rejection.Note(ctx))
 		response, attrs = p.response(), append(attrs, "errorCode", p.Code)
 		if p.Cause != nil {
 			attrs = append(attrs, "cause", p.Cause)

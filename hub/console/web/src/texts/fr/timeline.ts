@@ -36,6 +36,8 @@ export const timelineFr: Record<keyof typeof timelineEn, string> = {
   'entry.operation.unknown': '{operation} chez {place} : le résultat est inconnu',
   'entry.incident': '{step} : arrêt sur un incident',
   'entry.incident.resolved': '{step} : l’incident est résolu',
+  'entry.message.rejected': 'Message de {sender} à {route} : rejeté par payhub ({error})',
+  'entry.message.unusable': 'Message de {sender} : reçu, mais inutilisable',
   'entry.action': '{action} : demande déposée',
   'entry.action.decision': '{action} « {decision} » : demande déposée',
   'entry.action.approved': '{action} : demande approuvée',
