@@ -77,11 +77,14 @@ func altered(text string) string {
 	return text[:len(text)-1] + "0"
 }
 
-// alteredReference changes a reference of payhub's in the payment's id, so that it stays well formed.
+// alteredReference changes a reference of payhub's in the payment's id, so that it stays well formed. A short reference may be a
+// provider's counter, whose neighbours are real operations, so it gets further digits instead.
 func alteredReference(reference string) string {
-	const within = 8
-	head := reference[:min(len(reference), within)]
-	return altered(head) + reference[len(head):]
+	const within, shortest = 8, 12
+	if len(reference) < shortest {
+		return reference + "9071"
+	}
+	return altered(reference[:within]) + reference[within:]
 }
 
 // replayChanged sends each webhook again with other references, and without the secret, as a stranger could. An adapter may
