@@ -187,7 +187,7 @@ connectors:
   # folder with one file per {{secrets.NAME}}; empty uses the variables PAYHUB_SECRET_NAME
   secrets: ""
   http:
-    # host names that models may call, at any port, with *.example.com for subdomains; empty allows all
+    # host names that models may call, with *.example.com for subdomains; empty allows all
     hosts: []
     # client certificates and private CAs per host: a list of {host, cert, key, ca}
     certificates: []

@@ -22,7 +22,6 @@ var positions = listing[Transfer]{
 // pageOfChosenID looks among the next payments of the id. If those are mostly other tenants', it looks among the caller's own instead,
 // so that the cursor of a short page never tells when another tenant has paid.
 func (f CallerFilter) pageOfChosenID(ctx context.Context, s *Store, p Page) (List[Transfer], error) {
-	next := Page{Limit: mostRows, After: p.After}
 	names := []string{f.Party}
 	if f.Party == "" {
 		names = namesOfCustomers(f.Customers)
@@ -32,22 +31,28 @@ func (f CallerFilter) pageOfChosenID(ctx context.Context, s *Store, p Page) (Lis
 	unnamed.where(lacksCustomerNames)
 	unnamed.within("started_at", f.Started)
 	ofID.ranges = append(ofID.ranges, unnamed)
-	candidates, err := list(forAllTenants(ctx), s, positions, condition{walk: ofID}, next)
-	if err != nil {
-		return List[Transfer]{}, err
-	}
-	page, isCut, err := f.pageWithin(ctx, s, candidates, p)
-	if err != nil || !isCut {
-		return page, err
+	// The window grows by pages, because for a larger limit PostgreSQL would sort all payments of the id.
+	const mostSteps = 10
+	candidates := window{Next: p.After}
+	for range mostSteps {
+		more, err := list(forAllTenants(ctx), s, positions, condition{walk: ofID}, Page{Limit: p.limit() + 1, After: candidates.Next})
+		if err != nil {
+			return List[Transfer]{}, err
+		}
+		candidates = window{Items: append(candidates.Items, more.Items...), Next: more.Next}
+		if page, isCut, err := f.pageWithin(ctx, s, candidates, p); err != nil || !isCut {
+			return page, err
+		}
 	}
 	own := f
 	if own.Party = ""; own.CustomersMayBeOthers {
 		own.Customers = nil
 	}
-	if candidates, err = mergedPage(forAllTenants(ctx), s, positions, own.parts(), next); err != nil {
+	candidates, err := mergedPage(forAllTenants(ctx), s, positions, own.parts(), Page{Limit: mostRows, After: p.After})
+	if err != nil {
 		return List[Transfer]{}, err
 	}
-	page, _, err = f.pageWithin(ctx, s, candidates, p)
+	page, _, err := f.pageWithin(ctx, s, candidates, p)
 	return page, err
 }
 

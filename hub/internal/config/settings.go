@@ -121,7 +121,7 @@ var settings = []Setting{
 	{"hub.peers", "hubs that unmatched messages are forwarded to: a list of {name, url, publicKey, ca}", objects, []any{}},
 	{"connectors.clients", "common names allowed to call /inbox/v1/messages under mtls", texts, []string{}},
 	{"connectors.secrets", "folder with one file per {{secrets.NAME}}; empty uses the variables PAYHUB_SECRET_NAME", text, ""},
-	{"connectors.http.hosts", "host names that models may call, at any port, with *.example.com for subdomains; empty allows all", texts, []string{}},
+	{"connectors.http.hosts", "host names that models may call, with *.example.com for subdomains; empty allows all", texts, []string{}},
 	{"connectors.http.certificates", "client certificates and private CAs per host: a list of {host, cert, key, ca}", objects, []any{}},
 	{"connectors.http.checkTokenHosts", "the OAuth token endpoints of models must be among these hosts too", boolean, false},
 	{"connectors.http.likeCamunda", "REST tasks send requests and set variables as Camunda's connector runtime does", boolean, false},
