@@ -135,3 +135,21 @@ func TestAWithdrawalInTheProvidersPortalIsDebitedToItsCustomer(t *testing.T) {
 		h.expectAt("/api/v1/receivables", `"10.00"`)
 	})
 }
+
+func TestARowWithADismissedBreakAndANewOneIsWrittenOffOnce(t *testing.T) {
+	withHub(t, "after its payment has become known", setup{}, func(h *hub) {
+		time.Sleep(time.Hour) // A payment at midnight may be on another day's statement.
+		var account floatAccount
+		account.post("700100200301", "Deposit", 50_00)
+		statement := account.statement()
+		h.Reconcile("greenbank", statement, "--rail", "acme")
+		dismissed := h.breakOver("50.00")
+		h.onBreaks("dismiss", "", dismissed)
+		h.accepted(h.report("700100200301", `"account":"green-shop"`, "40"))
+		time.Sleep(time.Minute)
+		h.Reconcile("greenbank", statement, "--rail", "acme")
+		h.approveOnBreaks("book", `,"as":"write-off"`, h.breakOver("10.00"))
+		expectText(h.t, h.onBreaks("book", `,"as":"write-off"`, dismissed).Body, "its row was booked since")
+		h.expectAgreement(statement)
+	})
+}
