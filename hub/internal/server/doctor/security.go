@@ -46,10 +46,6 @@ func (e *examination) authority() {
 			e.find("strict-checks", Warning, "Test the tenant's flows and hooks with checks.strict, and then set it.",
 				"A misspelt name in a flow or a table of tenant %q can charge the wrong party or let a payment through.", t.ID)
 		}
-		if !t.Checks.StrictHooks && t.Hooks.Payer.Screening.Process+t.Hooks.Payee.Screening.Process != "" {
-			e.find("strict-hooks", Warning, "Run the hook's scenarios with the tenant's checks.strictHooks, and then set it.",
-				"A misspelt field of a service's response in the screening of tenant %q can let a payment through.", t.ID)
-		}
 		if !t.Checks.KnownPayers {
 			e.find("known-payers", Warning, "Set the tenant's checks.knownPayers.",
 				"A scheduled payment or a batch of tenant %q can debit a customer who got the payer's number after its acceptance.", t.ID)
