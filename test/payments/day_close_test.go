@@ -46,6 +46,10 @@ func TestTwoOperatorsSignADayAndALaterPaymentIsAnAdjustment(t *testing.T) {
 		h.post("ada", day+"/sign", `{"reason":"again"}`, http.StatusConflict)
 		h.post("amina", approve, `{"reason":"alone"}`, http.StatusConflict)
 
+		if got := h.get(day + "/positions.csv?report=trial-balance"); !strings.Contains(got, "is not signed") {
+			t.Errorf("the trial balance of a pending day is %q", got)
+		}
+
 		h.pay("second", "5.00", "COMMITTED")
 		h.ExpectReconciled(dev.PayerBank, "")
 		h.post("grace", approve, `{"reason":"agreed"}`, http.StatusOK)
@@ -57,6 +61,11 @@ func TestTwoOperatorsSignADayAndALaterPaymentIsAnAdjustment(t *testing.T) {
 			"greenbank,%[1]s,signed,customers,USD,10.00,,Payments out\ngreenbank,%[1]s,signed,tenant:bluebank,USD,,10.00,Payments out\n", today)
 		if got := h.get(day + "/journal.csv?bom=true"); got != want {
 			t.Errorf("the journal is %q", got)
+		}
+		balance := filepath.Join(t.TempDir(), "balance.csv")
+		expectOutput(t, h.Process, "day show --trial-balance "+balance+" --xlsx "+balance+".xlsx"+flags, "SIGNED")
+		if got, err := os.ReadFile(balance); !strings.Contains(string(got), ",customers,USD,0.00,0.00,10.00,0.00,10.00,0.00\n") {
+			t.Errorf("the trial balance is %q: %v", got, err)
 		}
 		testkit.Eventually(t, "the audit stream has the figures and the second signature", func() bool {
 			var stream strings.Builder

@@ -18,7 +18,7 @@ func validateAccountCodes(t Tenant, refuse func(key, format string, args ...any)
 		switch account {
 		case "customers", "suspense", "fee-income", "receivables":
 			known = !qualified
-		case "provider-charges", "provider-transfers", "write-offs":
+		case "provider-charges", "provider-transfers", "write-offs", "opening-balances":
 			known = !qualified || slices.Contains(rails, place)
 		case "rail":
 			known = slices.Contains(rails, place)

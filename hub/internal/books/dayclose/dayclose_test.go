@@ -30,11 +30,7 @@ func paidOut(date, amount string, count int64) ops.DayFigures {
 }
 
 func (d *diary) close(date string) Close {
-	calendar, err := NewCalendar("green", d.days, d.signed)
-	if err != nil {
-		d.t.Fatal(err)
-	}
-	c, _ := calendar.Close(date, 0)
+	c, _ := d.calendar().Close(date, 0)
 	return c
 }
 
@@ -107,7 +103,7 @@ func TestAStatementGivesChargesSweepsAndTheFirstOpeningPosition(t *testing.T) {
 	}
 
 	var file bytes.Buffer
-	if err := WriteWorkbook(&file, c); err != nil {
+	if err := WriteWorkbook(&file, []Close{c}); err != nil {
 		t.Fatal(err)
 	}
 	book, err := excelize.OpenReader(&file)
@@ -136,7 +132,7 @@ func TestAWorkbookHasTheJournalOfEachDay(t *testing.T) {
 	d.sign("2026-05-01")
 	d.sign("2026-05-02")
 	var file bytes.Buffer
-	if err := WriteWorkbook(&file, d.close("2026-05-01"), d.close("2026-05-02")); err != nil {
+	if err := WriteWorkbook(&file, []Close{d.close("2026-05-01"), d.close("2026-05-02")}); err != nil {
 		t.Fatal(err)
 	}
 	book, err := excelize.OpenReader(&file)

@@ -52,12 +52,8 @@ func (f *Figures) Journal() []JournalLine {
 			memo += ", grant " + e.Grant
 		}
 		debit := func(account, amount string) {
-			ofRail := account + ":" + strings.TrimPrefix(e.Place, ops.PlaceRailPrefix)
-			account = cmp.Or(f.AccountCodes[ofRail], f.AccountCodes[account], account)
-			l := JournalLine{Account: account, Currency: e.Currency, Debit: amount, Memo: memo}
-			if credit, negative := strings.CutPrefix(amount, "-"); negative {
-				l.Debit, l.Credit = "", credit
-			}
+			l := JournalLine{Account: f.accountCode(account, e.Place), Currency: e.Currency, Memo: memo}
+			l.Debit, l.Credit = sides(amount)
 			if !isZero(amount) {
 				lines = append(lines, l)
 			}
@@ -75,6 +71,20 @@ func (f *Figures) Journal() []JournalLine {
 	}
 	slices.SortStableFunc(lines, func(a, b JournalLine) int { return strings.Compare(a.Currency, b.Currency) })
 	return lines
+}
+
+// accountCode returns the tenant's name for an account, in a movement at a place.
+func (f *Figures) accountCode(account, place string) string {
+	ofRail := account + ":" + strings.TrimPrefix(place, ops.PlaceRailPrefix)
+	return cmp.Or(f.AccountCodes[ofRail], f.AccountCodes[account], account)
+}
+
+// sides returns a negative amount as a credit, and any other as a debit.
+func sides(amount string) (debit, credit string) {
+	if credit, negative := strings.CutPrefix(amount, "-"); negative {
+		return "", credit
+	}
+	return amount, ""
 }
 
 // Table is one part of an export. Its first row has the headings.
@@ -169,11 +179,11 @@ func Join(days []Close, part func(*Close) Table) Table {
 }
 
 // WriteWorkbook writes the day as xlsx.
-func (c *Close) WriteWorkbook(w io.Writer) error { return WriteWorkbook(w, *c) }
+func (c *Close) WriteWorkbook(w io.Writer) error { return WriteWorkbook(w, []Close{*c}) }
 
 // WriteWorkbook writes the summaries, the positions, the journal and the later changes of at least one day as xlsx. The open items are
-// those of the last day, which include what earlier ones have left open.
-func WriteWorkbook(w io.Writer, days ...Close) error {
+// those of the last day, which include what earlier ones have left open. Each report is a further worksheet.
+func WriteWorkbook(w io.Writer, days []Close, reports ...Table) error {
 	summary := days[0].summaryTable()
 	for _, day := range days[1:] {
 		summary.Rows = slices.Concat(summary.Rows, [][]string{{}}, day.summaryTable().Rows)
@@ -184,7 +194,7 @@ func WriteWorkbook(w io.Writer, days ...Close) error {
 	}
 	book := excelize.NewFile()
 	defer book.Close()
-	for _, t := range tables {
+	for _, t := range slices.Concat(tables, reports) {
 		if err := t.addTo(book); err != nil {
 			return fmt.Errorf("worksheet %s: %w", t.Name, err)
 		}

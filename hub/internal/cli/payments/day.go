@@ -34,13 +34,17 @@ func dayShowCommand(a *kit.App) *cobra.Command {
 		Example: "  payhub day show --tenant greenbank --date 2026-05-31 --xlsx close.xlsx --journal journal.csv",
 	}
 	path := dayFlags(c)
-	from := c.Flags().String("from", "", "with --csv, --journal or --xlsx: export the signed days from this one up to --date")
+	from := c.Flags().String("from", "", "with a file to write: export the signed days from this one up to --date")
 	exports := []struct {
 		flag, resource string
 		file           *string
 	}{
 		{"--csv", "/positions.csv?bom=true&", c.Flags().String("csv", "", "write the positions to this CSV file")},
 		{"--journal", "/journal.csv?", c.Flags().String("journal", "", "write the journal for the general ledger to this CSV file")},
+		{
+			"--trial-balance", "/positions.csv?bom=true&report=trial-balance&",
+			c.Flags().String("trial-balance", "", "write the trial balance as of a signed day to this CSV file"),
+		},
 		{"--xlsx", "/close.xlsx?", c.Flags().String("xlsx", "", "write the whole close to this workbook")},
 	}
 	c.RunE = func(c *cobra.Command, _ []string) error {

@@ -1,11 +1,14 @@
 package backoffice
 
 import (
+	"cmp"
+	"context"
 	"encoding/csv"
 	"io"
 	"math"
 	"net/http"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/payhub/payhub/hub/internal/books/dayclose"
@@ -94,11 +97,7 @@ func dateRange(q parameters) (from, to string, err error) {
 
 // exportedDays returns the day in the path of a request or, with the parameter from, the signed days up to it. Two drafts may have the
 // same adjustment, so a range has none.
-func (a *dayCloseAPI) exportedDays(r *request) (days []dayclose.Close, err error) {
-	q, err := r.query("from")
-	if err != nil {
-		return nil, err
-	}
+func (a *dayCloseAPI) exportedDays(r *request, q parameters) (days []dayclose.Close, err error) {
 	from, _, err := dateRange(q)
 	if err != nil {
 		return nil, err
@@ -155,31 +154,88 @@ func (a *dayCloseAPI) listItems(r *request) (any, error) {
 	return found, err
 }
 
-// exportDayClose serves one part of a day close, or of a range of them, as CSV.
-func (a *dayCloseAPI) exportDayClose(part func(*dayclose.Close) dayclose.Table) func(*request) (any, error) {
-	return func(r *request) (any, error) {
-		days, err := a.exportedDays(r)
-		if err != nil {
-			return nil, err
-		}
-		table := dayclose.Join(days, part)
-		for _, row := range table.Rows[1:] {
-			for i := range row {
-				if !slices.Contains(table.Numbers, table.Rows[0][i]) {
-					row[i] = sheet.AsText(row[i])
-				}
+// exportPositions serves GET /api/v1/day-closes/{tenant}/{date}/positions.csv.
+func (a *dayCloseAPI) exportPositions(r *request) (any, error) {
+	q, err := r.query("from", "report")
+	if err != nil {
+		return nil, err
+	}
+	days, err := a.exportedDays(r, q)
+	if err != nil {
+		return nil, err
+	}
+	if q.Get("report") == "" {
+		return csvOf(dayclose.Join(days, (*dayclose.Close).PositionTable)), nil
+	}
+	table, err := a.report(r.Context(), q.Get("report"), q.Get("from"), &days[len(days)-1])
+	if err != nil {
+		return nil, err
+	}
+	return csvOf(table), nil
+}
+
+// exportJournal serves GET /api/v1/day-closes/{tenant}/{date}/journal.csv.
+func (a *dayCloseAPI) exportJournal(r *request) (any, error) {
+	q, err := r.query("from")
+	if err != nil {
+		return nil, err
+	}
+	days, err := a.exportedDays(r, q)
+	if err != nil {
+		return nil, err
+	}
+	return csvOf(dayclose.Join(days, (*dayclose.Close).JournalTable)), nil
+}
+
+func csvOf(table dayclose.Table) document {
+	for _, row := range table.Rows[1:] {
+		for i := range row {
+			if !slices.Contains(table.Numbers, table.Rows[0][i]) {
+				row[i] = sheet.AsText(row[i])
 			}
 		}
-		return document{csvType, func(w io.Writer) error { return csv.NewWriter(w).WriteAll(table.Rows) }}, nil
 	}
+	return document{csvType, func(w io.Writer) error { return csv.NewWriter(w).WriteAll(table.Rows) }}
+}
+
+// dayReports are the reports as of a signed day, in the order of their worksheets.
+var dayReports = []string{"trial-balance"}
+
+// report returns one of dayReports. from is the first day of its period, and may be empty.
+func (a *dayCloseAPI) report(ctx context.Context, name, from string, day *dayclose.Close) (dayclose.Table, error) {
+	if !slices.Contains(dayReports, name) {
+		return dayclose.Table{}, wrong("report is %q: must be %s", action.Short(name), strings.Join(dayReports, " or "))
+	}
+	if day.Signature == nil {
+		return dayclose.Table{}, refuse(http.StatusConflict, "choose a signed day", "%s is not signed", day.Date)
+	}
+	calendar, err := a.kinds.Calendar(ctx, day.Tenant)
+	if err != nil {
+		return dayclose.Table{}, err
+	}
+	return calendar.TrialBalance(cmp.Or(from, day.Date), day.Date), nil
 }
 
 // exportDayCloseWorkbook serves GET /api/v1/day-closes/{tenant}/{date}/close.xlsx.
 func (a *dayCloseAPI) exportDayCloseWorkbook(r *request) (any, error) {
-	days, err := a.exportedDays(r)
+	q, err := r.query("from")
 	if err != nil {
 		return nil, err
 	}
-	write := func(w io.Writer) error { return dayclose.WriteWorkbook(w, days...) }
+	days, err := a.exportedDays(r, q)
+	if err != nil {
+		return nil, err
+	}
+	var reports []dayclose.Table
+	if last := &days[len(days)-1]; last.Signature != nil {
+		for _, name := range dayReports {
+			table, err := a.report(r.Context(), name, q.Get("from"), last)
+			if err != nil {
+				return nil, err
+			}
+			reports = append(reports, table)
+		}
+	}
+	write := func(w io.Writer) error { return dayclose.WriteWorkbook(w, days, reports...) }
 	return document{"application/vnd.openxmlformats-officedocument.spreadsheetml.sheet", write}, nil
 }

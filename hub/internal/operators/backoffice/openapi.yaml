@@ -900,8 +900,9 @@ paths:
     get:
       operationId: exportDayPositions
       tags: [lists]
-      summary: "The positions of a day"
+      summary: "The positions of a day, or a report as of a signed day"
       parameters:
+        - {name: report, in: query, schema: {type: string, enum: [trial-balance]}, description: "exports this in place of the positions"}
         - {name: from, in: query, schema: {type: string, format: date}, description: "exports the signed days from this one on"}
         - {name: tenant, in: path, required: true, schema: {type: string}}
         - {name: date, in: path, required: true, schema: {type: string}}
@@ -934,7 +935,7 @@ paths:
     get:
       operationId: exportDayClose
       tags: [lists]
-      summary: "The summary, positions, journal and later changes of a day"
+      summary: "The summary, positions, journal and later changes of a day, and the reports of a signed one"
       parameters:
         - {name: from, in: query, schema: {type: string, format: date}, description: "exports the signed days from this one on"}
         - {name: tenant, in: path, required: true, schema: {type: string}}

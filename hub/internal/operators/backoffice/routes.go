@@ -4,7 +4,6 @@ import (
 	"net/http"
 	"slices"
 
-	"github.com/payhub/payhub/hub/internal/books/dayclose"
 	"github.com/payhub/payhub/hub/internal/operators/action"
 )
 
@@ -111,8 +110,8 @@ func (a *API) lists(s subjects) []route {
 		{"GET /api/v1/day-closes/{tenant}/{date}/items", s.dayCloses.listItems},
 		{"GET /api/v1/day-closes/{tenant}", s.dayCloses.listDayCloses},
 		{"GET /api/v1/day-closes/{tenant}/{date}", s.dayCloses.showDayClose},
-		{"GET /api/v1/day-closes/{tenant}/{date}/positions.csv", s.dayCloses.exportDayClose((*dayclose.Close).PositionTable)},
-		{"GET /api/v1/day-closes/{tenant}/{date}/journal.csv", s.dayCloses.exportDayClose((*dayclose.Close).JournalTable)},
+		{"GET /api/v1/day-closes/{tenant}/{date}/positions.csv", s.dayCloses.exportPositions},
+		{"GET /api/v1/day-closes/{tenant}/{date}/journal.csv", s.dayCloses.exportJournal},
 		{"GET /api/v1/day-closes/{tenant}/{date}/close.xlsx", s.dayCloses.exportDayCloseWorkbook},
 		{"GET /api/v1/tenants", a.listTenants},
 		{"GET /api/v1/errorcode", a.listErrorCodes},

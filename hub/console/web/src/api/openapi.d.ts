@@ -765,7 +765,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** The positions of a day */
+        /** The positions of a day, or a report as of a signed day */
         get: operations["exportDayPositions"];
         put?: never;
         post?: never;
@@ -799,7 +799,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** The summary, positions, journal and later changes of a day */
+        /** The summary, positions, journal and later changes of a day, and the reports of a signed one */
         get: operations["exportDayClose"];
         put?: never;
         post?: never;
@@ -6660,6 +6660,8 @@ export interface operations {
     exportDayPositions: {
         parameters: {
             query?: {
+                /** @description exports this in place of the positions */
+                report?: "trial-balance";
                 /** @description exports the signed days from this one on */
                 from?: string;
                 /** @description true: begin with a byte order mark, which Excel needs to read UTF-8 */
