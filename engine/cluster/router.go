@@ -169,7 +169,9 @@ func (r *Router) IgnoreLeaders(isForeign func(serverID string) bool) { r.foreign
 // ReviewLeaders applies the function of [Router.IgnoreLeaders] to the known leaders. Call it when that function's results may have changed.
 func (r *Router) ReviewLeaders() {
 	// A leader that has stepped down leaves a term without a server, which may be of the other cluster too.
-	isSuspect := func(l leadership) bool { return l.server == "" || l.server != r.config.ServerID && r.isForeign(l.server) }
+	isSuspect := func(l leadership) bool {
+		return l.server == "" || l.server != r.config.ServerID && r.isForeign(l.server)
+	}
 	for id, old := range r.table.forget(isSuspect) {
 		r.leaderChanged(id, old.server)
 	}
