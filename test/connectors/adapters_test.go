@@ -31,7 +31,7 @@ func TestAdapterLibraries(t *testing.T) {
 	}
 	var languages sync.WaitGroup // The kit mostly waits.
 	defer languages.Wait()
-	languages.Go(func() { t.Run("go", testGoAdapters) })
+	languages.Go(func() { t.Run("go", func(t *testing.T) { testGoAdapters(t, tests) }) })
 	for language, build := range map[string]func(adapters) (startProbe string){
 		"java": buildJavaAdapters, "python": buildPythonAdapters, "typescript": buildTypeScriptAdapters,
 	} {
@@ -52,8 +52,8 @@ func TestAdapterLibraries(t *testing.T) {
 	}
 }
 
-func testGoAdapters(t *testing.T) {
-	a := adapters{project: project{T: t, dir: t.TempDir()}, identity: newIdentity(t), isPlain: true}
+func testGoAdapters(t *testing.T, tests string) {
+	a := adapters{project: project{t, t.TempDir(), tests}, identity: newIdentity(t), isPlain: true}
 	a.buildRail, a.startRail = a.scaffold("rail", "go")
 	buildSystem, startSystem := a.scaffold("ams", "go")
 	a.startSystem = startSystem
