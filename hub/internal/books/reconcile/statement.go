@@ -122,6 +122,8 @@ type intake struct {
 	// members has those of the submissions that rows name, by id. hasParts is true if a row is a transaction of a batch entry.
 	members  map[string]*members
 	hasParts bool
+	// isOldestFirst reports that the running balances of the run's statement show its oldest row to come first.
+	isOldestFirst bool
 	// bookedRows are those that a replacement may repeat.
 	bookedRows map[printedRow][]line
 }
@@ -169,6 +171,7 @@ func (r *intake) loadStatement(ctx context.Context, content []byte) error {
 	if err != nil {
 		return err
 	}
+	r.isOldestFirst = summary.OldestFirst
 	declared, s := *r.options, &r.survey
 	i := slices.IndexFunc(saved, func(o ops.StatementOptions) bool { return o.SaveAs == summary.Layout })
 	if i >= 0 && len(declared.Columns) == 0 {

@@ -161,12 +161,14 @@ func (r *intake) stageStored(rows []ops.StatementRow) error {
 func (r *intake) merge(ctx context.Context) error {
 	moved, booked, newAccount := accountSums{}, map[string]bool{}, r.hasNewAccount()
 	var fresh []ops.StatementRow
+	overlapping := overlaps{}
 	details, err := r.addUpDetails()
 	if err = errors.Join(err, r.findRowsOfSets()); err != nil {
 		return err
 	}
 	err = r.stage.eachGroup(func(g *group) error {
 		rows := r.distinctRows(g)
+		r.noteOverlaps(overlapping, g, rows)
 		if newAccount {
 			if err := r.checkSpelling(g.key, rows); err != nil {
 				return err
@@ -214,6 +216,9 @@ func (r *intake) merge(ctx context.Context) error {
 		return err
 	})
 	if err != nil {
+		return err
+	}
+	if err := r.checkOverlaps(overlapping, moved); err != nil {
 		return err
 	}
 	return errors.Join(r.storeRows(ctx, fresh), r.chainBalances(ctx, moved), r.findWithdrawn(ctx, booked), r.scratch.err)

@@ -178,6 +178,49 @@ func TestEachRowCountsOnceUnderItsAccount(t *testing.T) {
 	}
 }
 
+func TestAFileThatSkipsAStoredRowIsRejected(t *testing.T) {
+	// Each letter is a row. A file opens at 100, and has its newest row first after a "<".
+	debits := map[rune]int{'a': 1, 'b': 2, 'c': 4, 'd': 8, 'r': -1}
+	file := func(letters string) upload {
+		letters, isNewestFirst := strings.CutPrefix(letters, "<")
+		var rows []string
+		balance := 100
+		for _, letter := range letters {
+			balance -= debits[letter]
+			rows = append(rows, fmt.Sprintf("2000-01-01,REF%d,Sweep,%d,%d\n", letter, -debits[letter], balance))
+		}
+		if isNewestFirst {
+			slices.Reverse(rows)
+		}
+		return upload{day: 1, file: "Date,Reference,Type,Amount,Balance\n" + strings.Join(rows, "")}
+	}
+	for _, files := range []string{
+		"abcd ab", "ab abcd ab abc abcd", "<abcd <ab <a", "<abcd ab", "abcd <ab", "acd abcd", "ac abc ab", "<abcb <ab", "abcb ab", "arbc bcd",
+	} {
+		withBank(t, files, false, func(t *testing.T, m *month) {
+			for letters := range strings.FieldsSeq(files) {
+				expect(t, m.upload(file(letters)), "CLEAN")
+			}
+		})
+	}
+	for files, skipping := range map[string]string{
+		"abc": "ac", "abcd": "bcd", "<abcd": "<abd", "<abc": "bc", "ab abcd": "acd", "<ab <abc": "<bc", "barc": "bc", "abbc": "abc", "acd": "adb",
+	} {
+		withBank(t, files+" "+skipping, false, func(t *testing.T, m *month) {
+			for letters := range strings.FieldsSeq(files) {
+				m.upload(file(letters))
+			}
+			before, u := m.standing(), file(skipping)
+			if got := m.upload(u); !strings.HasPrefix(got, "FAILED the file contradicts") || !strings.Contains(got, "--replace") {
+				t.Errorf("the run is %s", got)
+			}
+			expect(t, m.standing(), before)
+			u.replace = true
+			expect(t, m.upload(u), "CLEAN")
+		})
+	}
+}
+
 // decide exports an action that is done. Without a booking it is a dismissal.
 func (m *month) decide(c ops.BreakCase, b *contract.Booking) {
 	action := contract.OperatorAction{ID: uuid.NewString(), Kind: contract.ActionSettle}

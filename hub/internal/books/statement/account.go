@@ -210,6 +210,7 @@ func (a *account) followBalance(s *Summary) {
 		}
 		return
 	}
+	s.OldestFirst = s.OldestFirst || starts[0].line < ends[0].line
 	a.opening, a.closing = cmp.Or(a.opening, starts[0]), cmp.Or(a.closing, ends[0])
 	s.check(a.opening.line, "opening balance", a.amount(a.opening.minor), a.amount(starts[0].minor))
 	s.check(a.closing.line, "closing balance", a.amount(a.closing.minor), a.amount(ends[0].minor))

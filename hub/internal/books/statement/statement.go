@@ -146,6 +146,8 @@ type Summary struct {
 	Unmoved []Unmoved
 	// FeesIncluded reports that the amounts are known to be all that the rows have moved, whatever their fees.
 	FeesIncluded bool
+	// OldestFirst reports that running balances show the oldest row to come first.
+	OldestFirst bool
 	// Discrepancies are the totals and balances that do not agree with the rows.
 	Discrepancies []Discrepancy
 	Warnings      []string
