@@ -91,7 +91,9 @@ func TestRowsAreMatchedToPaymentsThatAddUp(t *testing.T) {
 		row, other := h.breakOver("58.50"), h.breakOver("10.00")
 		set := `,"as":"match","transactionIds":["` + strings.Join(ids, `","`) + `"]`
 		expectText(h.t, h.onBreaks("book", set, row).Body, "the charge would be 1.50 USD")
-		rival := h.requested(h.onBreaks("book", `,"as":"match","transactionIds":["`+ids[0]+`"]`, other))
+		costly := h.onBreaks("book", `,"as":"match","charge":"10","transactionIds":["`+ids[1]+`"]`, other)
+		expectText(h.t, costly.Body, "the payments are "+ids[1]+" (20.00 USD); the charge of 10.00 USD is more than a tenth of its payments")
+		rival := h.requested(costly)
 		h.approveOnBreaks("book", set+`,"charge":"1.5"`, row)
 		h.approveAction(rival, "FAILED")
 		time.Sleep(time.Second) // The store learns that it is no longer pending.
@@ -99,7 +101,10 @@ func TestRowsAreMatchedToPaymentsThatAddUp(t *testing.T) {
 		h.expectAgreement(statement)
 		expectText(h.t, h.run("day", "show", "--tenant", "greenbank", "--date", currentDay()), "-1.50")
 
-		h.approveOnBreaks("reverse", "", row)
+		reversal := h.onBreaks("reverse", "", row)
+		expectText(h.t, reversal.Body, "takes back the provider's charge of 1.50 USD")
+		h.approveAction(h.requested(reversal), "DONE")
+		time.Sleep(time.Minute) // The day is reconciled again.
 		row = h.breakOver("58.50")
 		h.breakOver("-20.00")
 		expectText(h.t, h.Ask(http.MethodGet, "/api/v1/work/items", "").Body, `"inputs":["charge"]`)
@@ -129,10 +134,19 @@ func TestAWithdrawalInTheProvidersPortalIsDebitedToItsCustomer(t *testing.T) {
 		h.approveOnBreaks("book", debit, first)
 		expectText(h.t, h.onBreaks("book", debit, first).Body, "booked already")
 		h.expectBooks("green-1 993.00, green-shop 30.00")
-		h.approveOnBreaks("book", debit, h.breakOver("-40.00"))
+		mistaken := h.breakOver("-40.00")
+		h.approveOnBreaks("book", debit, mistaken)
 		h.expectAgreement(statement)
 		h.expectBooks("green-1 993.00")
 		h.expectAt("/api/v1/receivables", `"10.00"`)
+
+		h.approveOnBreaks("reverse", "", mistaken)
+		expectText(h.t, h.onBreaks("reverse", "", mistaken).Body, "reversed already")
+		h.approveOnBreaks("book", `,"as":"debit","account":"green-1"`, h.breakOver("-40.00"))
+		h.expectAgreement(statement)
+		time.Sleep(2 * time.Hour) // The hub collects the debt from the returned money.
+		h.expectBooks("green-1 953.00, green-shop 30.00")
+		h.expectAt("/api/v1/receivables", `"items":[]`)
 	})
 }
 

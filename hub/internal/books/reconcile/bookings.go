@@ -30,7 +30,7 @@ type bookings struct {
 	// breaks has the break of the latest one, with the keys of amounts.
 	breaks map[string]string
 	rules  []ops.Booking
-	// reversals counts the reversed bookings, with the keys of amounts. formerMatches has the payments of the reversed matches, by day.
+	// reversals counts the reversed bookings, with the keys of amounts. formerMatches has the payments of the reversed ones, by day.
 	reversals     map[string]int
 	formerMatches map[string][]string
 	sets          matchSets
@@ -45,7 +45,7 @@ func indexBookings(all []ops.Booking) bookings {
 		x.sets.add(b)
 		if b.ReversedAt != 0 {
 			x.reversals[differenceOf(b.Booking)]++
-			if b.Kind == contract.BookMatch && b.Set == nil {
+			if b.Kind.NamesPayment() && b.Set == nil {
 				x.formerMatches[b.Day] = append(x.formerMatches[b.Day], b.Reference)
 			}
 			continue

@@ -29,11 +29,7 @@ func PlanReversal(ctx context.Context, s *Service, tenant, breakID string) (reve
 	case b.ReversedAt != 0:
 		return reversal, "its booking is reversed already", nil
 	case b.Kind == contract.BookReturn:
-		return reversal, "its return has moved a customer's money, and a return cannot be refunded: " +
-			"make a new payment between that account and the right one", nil
-	case b.Kind == contract.BookDebit:
-		return reversal, "its debit has moved a customer's money, in the payment " + b.Reference +
-			": make a new payment between that account and the right one", nil
+		return reversal, "its return has moved a customer's money: take that back with payhub payment undo", nil
 	case b.Kind == contract.BookCredit:
 		id, err := creditedPayment(ctx, s, tenant, b.Reference)
 		return reversal, "its credit has moved a customer's money: give that back to the payer with payhub payment refund " + id +

@@ -66,7 +66,7 @@ func (k *Kinds) bookingEffect(ctx context.Context, a contract.OperatorAction) (a
 	case contract.BookEndRule:
 		return action.Describe("the rule books no later statement, and what it has booked stays booked"), nil
 	case contract.BookReversal:
-		return reversalEffect(a), nil
+		return k.reversalEffect(ctx, a)
 	}
 	sum, err := money.ParseSigned(a.Amount.Value, a.Amount.Currency)
 	if err != nil {

@@ -1,9 +1,9 @@
 package breaks
 
 import (
-	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams"
@@ -12,6 +12,7 @@ import (
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/execution/places"
 	"github.com/payhub/payhub/hub/internal/operators/action"
+	"github.com/payhub/payhub/hub/internal/operators/action/payments"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/ops"
@@ -57,13 +58,10 @@ func (k *Kinds) addDebit(ctx context.Context, e *action.Effect, t contract.Actio
 
 var errNoAccountCheck = errors.New("the account system does not respond, so the account cannot be checked")
 
-// debit starts the payment of a row, once. Like a return, it gets no hooks, limits or fees.
+// debit starts the payment of a row, once. Like a return, it gets no hooks, limits or fees. It does not get the row's receipt, so that
+// only the booking links the two, and a reversal frees the row.
 func (k *Kinds) debit(ctx context.Context, a contract.OperatorAction, t contract.ActionTarget) (contract.ActionItem, error) {
 	b, rail := t.Booking, placeOf(t).Rail
-	c, err := ops.NewBreakCases(k.Store).Get(ctx, t.Break)
-	if err != nil {
-		return contract.ActionItem{}, action.Retry(err)
-	}
 	row, _ := money.ParseSigned(b.Amount.Value, b.Amount.Currency) // A run has written it.
 	payer := payment.AccountLeg(payment.Place{Tenant: t.Tenant}, payment.RolePayer, t.Account)
 	payer.ID, payer.Side, payer.Amount = payment.PayerLeg, payment.Debit, row.Neg()
@@ -73,7 +71,7 @@ func (k *Kinds) debit(ctx context.Context, a contract.OperatorAction, t contract
 	}
 	terms := payment.Terms{
 		TransactionID: b.Reference, Tenant: t.Tenant, Payer: payer.Party, Payee: payee.Party, Amount: payment.Wire(row.Neg()),
-		PayeeRail: rail, PaidOut: cmp.Or(c.Break.Item.Receipt, "row-"+b.Row), Legs: []payment.Leg{payer, payee},
+		PayeeRail: rail, PaidOut: fmt.Sprint("row-", b.Row, "-", b.Reversals), Legs: []payment.Leg{payer, payee},
 		Instruction: payment.Instruction{Kind: payment.KindPayout, Description: intake.OneLine(b.Text)},
 	}
 	terms.Entrance, terms.CreatedBy = contract.EntranceOperator, auth.Origin(auth.WithOperator(ctx, a.By))
@@ -82,4 +80,65 @@ func (k *Kinds) debit(ctx context.Context, a contract.OperatorAction, t contract
 		return contract.ActionItem{}, action.Retry(err)
 	}
 	return action.Succeeded("the payout %s debits the account", terms.TransactionID), nil
+}
+
+// wrongDebit is the payout of a debit that is to be reversed, with the return that gives its money back.
+type wrongDebit struct {
+	payout ops.Transfer
+	back   payment.Return
+}
+
+// findWrongDebit reads the payout that a target's booking has made. Its return expects no row, because the rail has returned nothing.
+func (k *Kinds) findWrongDebit(ctx context.Context, t contract.ActionTarget) (d wrongDebit, problem string, err error) {
+	d.payout, err = k.Store.Transfer(ctx, t.Booking.Reference)
+	if errors.Is(err, ops.ErrNotFound) {
+		return d, "its payout " + t.Booking.Reference + " has not started yet", nil
+	}
+	if err != nil {
+		return d, "", err
+	}
+	if d.payout, _, err = k.Payments.Returnable(ctx, d.payout); err != nil {
+		return d, "", err
+	}
+	p := d.payout.Payment
+	if p == nil || p.Status().State != contract.Committed {
+		return d, "its payout " + t.Booking.Reference + " is not COMMITTED yet", nil
+	}
+	o := payment.Returnable(p)
+	d.back = payment.Return{ID: o.Reference + payment.RejectionSuffix, Operation: o.Reference, Amount: p.Leg(o.Leg).Amount}
+	for _, other := range p.Returns {
+		if other.ID != d.back.ID && !other.IsUndone() {
+			return d, "its payout " + t.Booking.Reference + " has the return " + other.ID + ", so undo that first", nil
+		}
+	}
+	return d, "", nil
+}
+
+// addDebitReversal adds the movement that repays a debited customer.
+func (k *Kinds) addDebitReversal(ctx context.Context, e *action.Effect, t contract.ActionTarget) error {
+	d, problem, err := k.findWrongDebit(ctx, t)
+	if err != nil {
+		return err
+	}
+	if problem != "" {
+		return action.Conflict("see payhub break show "+t.Break, "the break cannot be reversed: %s", problem)
+	}
+	payer := d.payout.Payment.Leg(payment.PayerLeg)
+	e.Move(placeOf(t), contract.EffectParty{Role: string(payment.RolePayer), Tenant: t.Tenant, Account: payer.PartyAccount()}, d.back.Amount)
+	return nil
+}
+
+// reverseDebit repays a debited customer, once.
+func (k *Kinds) reverseDebit(ctx context.Context, a contract.OperatorAction, t contract.ActionTarget) (contract.ActionItem, error) {
+	d, problem, err := k.findWrongDebit(ctx, t)
+	if err != nil {
+		return contract.ActionItem{}, action.Retry(err)
+	}
+	if problem != "" {
+		return action.Failed("nothing is reversed: %s", problem), nil
+	}
+	a.Reference, a.Amount = d.back.ID, new(payment.Wire(d.back.Amount))
+	a.Operation = payments.OperationName(d.payout.Payment, d.payout.Payment.Operation(d.back.Operation))
+	t.TransactionID, t.Instance = d.payout.TransactionID, d.payout.InstanceKey
+	return k.Payments.ReportReturn(ctx, a, t)
 }

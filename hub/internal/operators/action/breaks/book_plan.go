@@ -207,7 +207,7 @@ func (k *Kinds) addTarget(ctx context.Context, p *action.Plan, body *RowBooking,
 	case needsAccount(body.As):
 		b.Reference = cmp.Or(body.Reference, item.Receipt)
 		if body.As == contract.BookDebit {
-			b.Reference = journal.TransactionID(c.Tenant, "debit-row", item.Row)
+			b.Reference = journal.TransactionID(c.Tenant, "debit-row", fmt.Sprint(item.Row, "/", item.Reversals))
 		}
 		problem, err := reconcile.NewCredit(k.Reconciler, target).Check(ctx)
 		if err != nil {

@@ -2,6 +2,7 @@ package breaks
 
 import (
 	"context"
+	"fmt"
 	"slices"
 
 	"github.com/payhub/payhub/flows/contract"
@@ -35,13 +36,30 @@ func (k *Kinds) planReversal(ctx context.Context, r Selection) (plan action.Plan
 	return plan, nil
 }
 
-func reversalEffect(a contract.OperatorAction) action.Effect {
-	e := action.Describe("no customer's money moves: the booking is undone, and its difference opens as a new break")
+func (k *Kinds) reversalEffect(ctx context.Context, a contract.OperatorAction) (action.Effect, error) {
+	moves := "no customer's money moves"
+	if slices.ContainsFunc(a.Targets, reversesDebit) {
+		moves = "the debited account gets its money back, as a return that expects no row"
+	}
+	e := action.Describe("%s: the booking is undone, and its difference opens as a new break", moves)
 	if slices.ContainsFunc(a.Targets, func(t contract.ActionTarget) bool { return t.Booking.Rule != nil }) {
 		e.Warn(contract.EffectWarning{Code: "rule"}, ", as does each row that its rule has booked")
 	}
-	return e
+	for _, t := range a.Targets {
+		if set := t.Booking.Set; set != nil && set.Charge != "" {
+			e.Sentence += fmt.Sprintf("; the journal takes back the provider's charge of %s %s", set.Charge, t.Booking.Amount.Currency)
+		}
+		if !reversesDebit(t) {
+			continue
+		}
+		if err := k.addDebitReversal(ctx, &e, t); err != nil {
+			return e, err
+		}
+	}
+	return e, nil
 }
+
+func reversesDebit(t contract.ActionTarget) bool { return t.Booking.Reverses == contract.BookDebit }
 
 // reverse checks an approved reversal again. The store applies it when it gets the result, once for each break.
 func (k *Kinds) reverse(ctx context.Context, a contract.OperatorAction, t contract.ActionTarget) (contract.ActionItem, error) {
@@ -59,6 +77,11 @@ func (k *Kinds) reverse(ctx context.Context, a contract.OperatorAction, t contra
 	if t.Booking.Reverses == contract.BookMatch {
 		if err := k.passMatch(ctx, a, t); err != nil {
 			return contract.ActionItem{}, err
+		}
+	}
+	if reversesDebit(t) {
+		if item, err := k.reverseDebit(ctx, a, t); err != nil || !item.Done {
+			return item, err
 		}
 	}
 	k.Reconciler.ExpectBooking()

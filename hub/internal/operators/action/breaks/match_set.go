@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
+	"strings"
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
@@ -144,7 +145,9 @@ func (k *Kinds) suggestionInputs(ctx context.Context, r *RowBooking) ([]string, 
 // addSets checks the sets of an action as wholes, so that none is booked in part, and tells the approver what they add up to.
 func (k *Kinds) addSets(ctx context.Context, e *action.Effect, a contract.OperatorAction) error {
 	var matcher *reconcile.Matcher
-	var sets, rows, paid int
+	var sets, rows int
+	var paid []contract.MatchedPayment
+	var costly []*contract.MatchSet
 	charges := money.Amount{Currency: money.Currency(a.Amount.Currency)}
 	for rest := a.Targets; len(rest) > 0; {
 		first := rest[0].Booking.Set
@@ -169,7 +172,10 @@ func (k *Kinds) addSets(ctx context.Context, e *action.Effect, a contract.Operat
 			rows += len(t.Booking.Set.Rows)
 		}
 		charge, _ := money.Parse(first.Charge, a.Amount.Currency) // It was validated, or is empty.
-		sets, paid, charges.Minor, rest = sets+1, paid+len(first.Payments), charges.Minor+charge.Minor, rest[first.Breaks:]
+		if charge.Minor > volumeOf(first, a.Amount.Currency).Minor/10 {
+			costly = append(costly, first)
+		}
+		sets, paid, charges.Minor, rest = sets+1, append(paid, first.Payments...), charges.Minor+charge.Minor, rest[first.Breaks:]
 	}
 	if sets == 0 {
 		return nil
@@ -177,12 +183,46 @@ func (k *Kinds) addSets(ctx context.Context, e *action.Effect, a contract.Operat
 	if e.Sentence != "" {
 		e.Sentence += "; "
 	}
-	e.Sentence += fmt.Sprintf("no customer's money moves: rows (%d) are matched to payments (%d) that add up to them", rows, paid)
+	e.Sentence += fmt.Sprintf("no customer's money moves: rows (%d) are matched to payments (%d) that add up to them", rows, len(paid))
 	if first := a.Targets[0]; charges.Minor > 0 {
 		e.Sentence += fmt.Sprintf(", less %s, which the journal books as the provider's charge", charges)
 		e.Move(placeOf(first), contract.EffectParty{Role: string(contract.BookCharge), Tenant: first.Tenant}, charges.Neg())
 	}
+	if len(paid) > 0 {
+		e.Sentence += "; the payments are " + listPayments(paid, a.Amount.Currency)
+	}
+	for _, set := range costly[:min(len(costly), maxNamed)] {
+		charge := contract.Amount{Value: set.Charge, Currency: a.Amount.Currency}
+		e.Warn(contract.EffectWarning{Code: "large-charge", Amount: charge},
+			"; the charge of %s %s is more than a tenth of its payments of %s, so check that no row is missing",
+			charge.Value, charge.Currency, volumeOf(set, charge.Currency))
+	}
 	return nil
+}
+
+// maxNamed bounds the payments, and the large charges, that the effect of an action names.
+const maxNamed = 10
+
+// volumeOf adds up the payments of a set without their signs, because a provider may charge for both directions.
+func volumeOf(set *contract.MatchSet, currency string) money.Amount {
+	sum := money.Amount{Currency: money.Currency(currency)}
+	for _, p := range set.Payments {
+		amount, _ := money.ParseSigned(p.Amount, currency) // The plan has written it.
+		sum.Minor += max(amount.Minor, -amount.Minor)
+	}
+	return sum
+}
+
+func listPayments(all []contract.MatchedPayment, currency string) string {
+	var named []string
+	for _, p := range all[:min(len(all), maxNamed)] {
+		named = append(named, fmt.Sprintf("%s (%s %s)", p.TransactionID, p.Amount, currency))
+	}
+	list := strings.Join(named, ", ")
+	if len(all) > maxNamed {
+		list += fmt.Sprintf(" and %d more", len(all)-maxNamed)
+	}
+	return list
 }
 
 // checkSet plans a set again, and rejects it unless it has the same rows and payments.
