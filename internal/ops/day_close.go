@@ -3,6 +3,7 @@ package ops
 import (
 	"context"
 	"encoding/json"
+	"strings"
 
 	"github.com/payhub/payhub/flows/contract"
 )
@@ -39,7 +40,31 @@ type DayEntry struct {
 	Category Category `json:"category"`
 	// Grant names the grant that has paid the entry's payments. Each grant has entries of its own.
 	Grant string `json:"grant,omitempty"`
+	// Account is the ledger account that one of the tenant's [AccountRules] has chosen.
+	Account string `json:"ledgerAccount,omitempty"`
 	Sum
+	// Raised is the part of a day's own refunds that has raised the position. It is nil in data format 7 and before.
+	Raised *Sum `json:"raised,omitempty"`
+}
+
+// AccountRule posts the charges and transfers whose description contains a text to a ledger account of their own.
+type AccountRule struct {
+	Text    string `json:"text"`
+	Account string `json:"ledgerAccount"`
+}
+
+// AccountRules are a tenant's, in the order in which they are tried.
+type AccountRules []AccountRule
+
+// AccountFor returns the account of the first rule that fits a description, in any case and spacing, or "".
+func (rules AccountRules) AccountFor(description string) string {
+	fold := func(text string) string { return strings.ToLower(strings.Join(strings.Fields(text), " ")) }
+	for _, rule := range rules {
+		if strings.Contains(fold(description), fold(rule.Text)) {
+			return rule.Account
+		}
+	}
+	return ""
 }
 
 // DayFigures are a tenant's day as its latest run has read it.
@@ -62,8 +87,9 @@ type DayFigures struct {
 	// Accounts are those with rows or balances on the day. Open is what the day adds to the differences to their balances.
 	Accounts []AccountDay `json:"accounts,omitempty"`
 	Open     []OpenItem   `json:"open,omitempty"`
-	// AccountCodes are the tenant's names for the accounts of the journal, at the time of the run.
+	// AccountCodes are the tenant's names for the accounts of the journal. They and AccountRules are those at the time of the run.
 	AccountCodes map[string]string `json:"accountCodes,omitempty"`
+	AccountRules AccountRules      `json:"accountRules,omitempty"`
 	// Bookings are those of the day's differences, also if they were made after the run.
 	Bookings []Booking `json:"-"`
 }

@@ -16,7 +16,12 @@ type storedLineage struct {
 
 // loadLineage reads the rows of all tenants, because another tenant's refund takes money too.
 func loadLineage(ctx context.Context, s *Store, p *payment.Payment) (storedLineage, error) {
-	source := lineageSource{ctx: forAllTenants(ctx), store: s, rows: map[string]Transfer{}}
+	return loadLineageWithin(ctx, s, p, Period{})
+}
+
+// loadLineageWithin leaves out the later payments that have started outside a period.
+func loadLineageWithin(ctx context.Context, s *Store, p *payment.Payment, started Period) (storedLineage, error) {
+	source := lineageSource{ctx: forAllTenants(ctx), store: s, started: started, rows: map[string]Transfer{}}
 	l, err := lineage.Load(p, source)
 	return storedLineage{l, source.rows}, err
 }
@@ -34,9 +39,10 @@ func (l storedLineage) visibleRow(ctx context.Context, of *lineage.Lineage) (Tra
 
 // lineageSource implements [lineage.Source] for one call of Load.
 type lineageSource struct {
-	ctx   context.Context
-	store *Store
-	rows  map[string]Transfer
+	ctx     context.Context
+	store   *Store
+	started Period
+	rows    map[string]Transfer
 }
 
 // Read implements [lineage.Source].
@@ -74,6 +80,7 @@ func (s lineageSource) Booking(payout *payment.Payment, id string) (*payment.Pay
 func (s lineageSource) named(name string) (all []Transfer, err error) {
 	var c condition
 	c.where("instance_key IN (SELECT instance_key FROM payment_names WHERE name = ?)", name)
+	c.within("started_at", s.started)
 	err = eachPage(s.ctx, s.store, transferList, c, "startedAt", func(t *Transfer) error {
 		if t.Payment != nil && len(t.Payment.Legs) > 0 {
 			all = append(all, *t)

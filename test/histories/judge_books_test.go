@@ -97,6 +97,7 @@ func (w *world) judgeJournal() {
 	}
 	if !slices.ContainsFunc(w.payments, func(p *payment) bool { return !p.final() }) { // The check of the ending reports any other.
 		w.judgePositions(journal, ledger)
+		w.judgeExportedFees(journal["fee-income"])
 	}
 }
 

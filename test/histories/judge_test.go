@@ -91,6 +91,7 @@ func (w *world) judge() {
 	w.judgeBank()
 	w.judgeViews()
 	w.judgeRemainders()
+	w.judgeReports()
 	w.judgeAudit()
 	if log := w.hub.log.String(); strings.Contains(log, "panic") {
 		w.fail(running, "the hub has panicked", nil, "%.2000s", log[strings.Index(log, "panic"):])

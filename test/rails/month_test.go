@@ -63,7 +63,8 @@ func startBackOffice(t *testing.T) *backOffice {
 	o := &backOffice{stream: t.TempDir(), random: rand.New(rand.NewPCG(testkit.Seed(t), 0)), wallet: 1000_00}
 	o.bookings = map[string]string{"Stamp duty": "charge --rule-limit 1.00"}
 	const tenants = `[{id: greenbank, rails: [{id: acme, kind: http, url: %q}, {id: till, kind: http, url: %q, incomingKeys: [%q]}], ` +
-		`reconciliation: {accountCodes: {"rail:acme": "1310", "rail:till": "1320", "provider-charges:acme": "6110"}}}, bluebank]`
+		`reconciliation: {accountCodes: {"rail:acme": "1310", "rail:till": "1320", "provider-charges:acme": "6110"}, ` +
+		`accountRules: [{text: stamp duty, account: "6120"}]}}, bluebank]`
 	const exporters = "[{kind: file, dir: %q, mask: false, filter: {include: [usual, job_batch, journal, message_memory]}}]"
 	o.args = []string{
 		"--hub.tenants", fmt.Sprintf(tenants, hubtest.NewServer(t, acme).URL, hubtest.NewServer(t, till).URL, incomingKey),
@@ -234,7 +235,7 @@ func TestAMonthEndsWithEachFloatAtItsProvidersBalance(t *testing.T) {
 		}
 		o.expectBooks("green-1 " + dollars(o.wallet) + ", green-shop " + dollars(o.shop))
 		got := o.ledger(first)
-		want := map[string]int64{"1310": o.acme.moved, "1320": o.till.moved, "6110": int64(days) * 25, "customers": 1000_00 - o.wallet - o.shop}
+		want := map[string]int64{"1310": o.acme.moved, "1320": o.till.moved, "6120": int64(days) * 25, "customers": 1000_00 - o.wallet - o.shop}
 		for account, cents := range want {
 			if got[account] != cents {
 				t.Errorf("the journals add %d to the account %s, want %d", got[account], account, cents)

@@ -6,8 +6,21 @@ import (
 	"strings"
 )
 
-// validateAccountCodes rejects a code for an account that the tenant's journal cannot have.
+// AccountRule chooses the ledger account of a statement's row. The first one that fits counts.
+type AccountRule struct {
+	// Text is a part of the row's description in any case, or the row's type: charge, interest or sweep.
+	Text string `koanf:"text"`
+	// Account is its name or code in your general ledger.
+	Account string `koanf:"account"`
+}
+
+// validateAccountCodes rejects a code for an account that the tenant's journal cannot have, and an incomplete rule.
 func validateAccountCodes(t Tenant, refuse func(key, format string, args ...any)) {
+	for i, rule := range t.Reconciliation.AccountRules {
+		if strings.TrimSpace(rule.Text) == "" || strings.TrimSpace(rule.Account) == "" {
+			refuse("hub.tenants", "has a tenant %q whose reconciliation.accountRules[%d] lacks its text or its account", t.ID, i)
+		}
+	}
 	rails := []string{"mpesa", "mojaloop", "scheme"} // those of flows without legs
 	for _, r := range t.Rails {
 		rails = append(rails, r.ID)

@@ -173,6 +173,8 @@ type Reconciliation struct {
 	Daily string `koanf:"daily"`
 	// AccountCodes maps accounts of the day's journal, such as rail:mpesa or provider-charges:mpesa, to those of your general ledger.
 	AccountCodes map[string]string `koanf:"accountCodes"`
+	// AccountRules post some of a provider's charges and transfers, such as tax or interest, to ledger accounts of their own.
+	AccountRules []AccountRule `koanf:"accountRules"`
 	// MaxExplained bounds the rows of a statement that their type alone explains.
 	MaxExplained MaxExplained `koanf:"maxExplained"`
 	// MaxExplainedPerDay bounds the sum of those rows for one day and rail. What it does not list has no such bound.

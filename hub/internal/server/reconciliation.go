@@ -53,7 +53,7 @@ func startReconciliation(h *Host, store *ops.Store, box *inbox.Inbox) (*reconcil
 			System: system, Zone: zone, Daily: t.Reconciliation.Daily, Statements: statementRails(h, t.ID),
 			AccountCodes: t.Reconciliation.AccountCodes, MaxExplained: t.Reconciliation.MaxExplained.ByKind(), SuspenseAccounts: comparedSuspense(t),
 			FurtherSystems: furtherOf(t, further), MaxExplainedPerDay: t.Reconciliation.MaxExplainedPerDay.ByKind(),
-			Decrypters: decrypters(h, t.ID), Habits: railHabits(h, t.ID, zone),
+			Decrypters: decrypters(h, t.ID), Habits: railHabits(h, t.ID, zone), AccountRules: accountRules(t),
 		}
 		rails[t.ID] = railIDs(t)
 		if t.Scheme == tenant.SchemeMojaloop {
@@ -143,4 +143,11 @@ func railHabits(h *Host, tenant string, zone *time.Location) func(context.Contex
 		}
 		return found
 	}
+}
+
+func accountRules(t config.Tenant) (rules ops.AccountRules) {
+	for _, rule := range t.Reconciliation.AccountRules {
+		rules = append(rules, ops.AccountRule(rule))
+	}
+	return rules
 }

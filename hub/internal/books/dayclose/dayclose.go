@@ -71,6 +71,10 @@ type Position struct {
 	In       ops.Sum `json:"in"`
 	Out      ops.Sum `json:"out"`
 	Refunds  ops.Sum `json:"refunds"`
+	// RefundsIn, such as returned payouts, and RefundsOut, such as reversed deposits, add up to Refunds. Both are absent if there are none,
+	// or if the day was last reconciled in data format 7 or before.
+	RefundsIn  ops.Sum `json:"refundsIn,omitzero"`
+	RefundsOut ops.Sum `json:"refundsOut,omitzero"`
 	// Fees are the tenant's income in the books, and the provider's charges at a rail.
 	Fees     ops.Sum `json:"fees"`
 	Suspense ops.Sum `json:"suspense"`
@@ -162,6 +166,9 @@ func (c *Calendar) unbooked(day *ops.DayFigures) []ops.DayEntry {
 	for _, b := range c.booked[day.Date] {
 		b.Sum = negate(b.Sum)
 		entries = append(entries, b.DayEntry)
+	}
+	for i := range entries { // An adjustment is one net amount, because the signed entry may lack the parts.
+		entries[i].Raised = nil
 	}
 	return merge(entries)
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/xuri/excelize/v2"
 
+	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/ops"
 )
 
@@ -162,4 +163,37 @@ func TestAReturnOffsetsItsPayoutAgainWhenItsCorrectionIsUndoneOnALaterDay(t *tes
 	if len(rail.open) > 0 {
 		t.Errorf("these items stay open: %v", rail.open)
 	}
+}
+
+func TestRefundsAreJournalledInBothDirectionsAndChangeNoEarlierSignature(t *testing.T) {
+	refunds := func(date string, raised *ops.Sum) ops.DayFigures {
+		net := ops.Sum{Count: 2, Amount: "3.00"}
+		return ops.DayFigures{Date: date, Entries: []ops.DayEntry{
+			{Date: date, Place: "rail:acme", Currency: "USD", Category: ops.CategoryRefunds, Sum: net, Raised: raised},
+		}}
+	}
+	returned := &ops.Sum{Count: 1, Amount: "10.00"}
+	d := &diary{t: t, days: []ops.DayFigures{refunds("2026-05-01", nil), refunds("2026-05-02", returned)}}
+	d.sign("2026-05-01")
+	d.days[0] = refunds("2026-05-01", returned)
+	day := d.close("2026-05-02")
+	expectRows(t, day.JournalTable(), 3,
+		"rail:acme,USD,10.00,,Returned payouts and refunds in",
+		"rail:acme,USD,,7.00,Reversed deposits and refunds out")
+	if p := day.Positions[0]; p.RefundsIn != *returned || p.RefundsOut != (ops.Sum{Count: 1, Amount: "-7.00"}) || p.Closing != "6.00" {
+		t.Errorf("the position is %+v", p)
+	}
+}
+
+func TestARuleGivesABookedRowItsOwnAccount(t *testing.T) {
+	day := ops.DayFigures{Date: "2026-05-01", AccountRules: ops.AccountRules{{Text: "credit interest", Account: "4300"}}}
+	for text, amount := range map[string]string{"CREDIT  INTEREST May": "2.00", "Top-up": "50.00"} {
+		day.Bookings = append(day.Bookings, ops.Booking{Booking: contract.Booking{
+			Kind: contract.BookTransfer, Place: "rail:acme", Text: text, Amount: contract.Amount{Value: amount, Currency: "USD"},
+		}})
+	}
+	closed := (&diary{t: t, days: []ops.DayFigures{day}}).close("2026-05-01")
+	expectRows(t, closed.JournalTable(), 3,
+		"rail:acme,USD,50.00,,Sweeps and interest", "provider-transfers,USD,,50.00,Sweeps and interest",
+		"rail:acme,USD,2.00,,Sweeps and interest", "4300,USD,,2.00,Sweeps and interest")
 }

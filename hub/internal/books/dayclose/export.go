@@ -44,32 +44,41 @@ var (
 func (f *Figures) Journal() []JournalLine {
 	lines := []JournalLine{}
 	for _, e := range f.Entries {
-		memo := memos[e.Category]
-		if e.Date != f.Date {
-			memo = "Adjustment of " + e.Date + ": " + strings.ToLower(memo)
+		if e.Raised == nil {
+			lines = append(lines, f.linesOf(e, e.Amount, memos[e.Category])...)
+			continue
 		}
-		if e.Grant != "" {
-			memo += ", grant " + e.Grant
-		}
-		debit := func(account, amount string) {
-			l := JournalLine{Account: f.accountCode(account, e.Place), Currency: e.Currency, Memo: memo}
-			l.Debit, l.Credit = sides(amount)
-			if !isZero(amount) {
-				lines = append(lines, l)
-			}
-		}
-		if e.Place != ops.PlaceBooks {
-			debit(e.Place, e.Amount)
-		} else if account, own := bookAccounts[e.Category]; own {
-			debit(account, minus(e.Amount))
-		} else {
-			debit("customers", minus(e.Amount))
-		}
-		if contra, own := contraAccounts[e.Category]; own {
-			debit(contra, minus(e.Amount))
-		}
+		lines = append(lines, f.linesOf(e, e.Raised.Amount, "Returned payouts and refunds in")...)
+		lines = append(lines, f.linesOf(e, lowered(e).Amount, "Reversed deposits and refunds out")...)
 	}
 	slices.SortStableFunc(lines, func(a, b JournalLine) int { return strings.Compare(a.Currency, b.Currency) })
+	return lines
+}
+
+// linesOf posts an entry's amount, or a part of it.
+func (f *Figures) linesOf(e ops.DayEntry, amount, memo string) (lines []JournalLine) {
+	if isZero(amount) {
+		return nil
+	}
+	if e.Date != f.Date {
+		memo = "Adjustment of " + e.Date + ": " + strings.ToLower(memo)
+	}
+	if e.Grant != "" {
+		memo += ", grant " + e.Grant
+	}
+	debit := func(account, amount string) {
+		l := JournalLine{Account: account, Currency: e.Currency, Memo: memo}
+		l.Debit, l.Credit = sides(amount)
+		lines = append(lines, l)
+	}
+	if e.Place == ops.PlaceBooks {
+		debit(f.accountCode(cmp.Or(bookAccounts[e.Category], "customers"), e.Place), minus(amount))
+	} else {
+		debit(f.accountCode(e.Place, e.Place), amount)
+	}
+	if contra, own := contraAccounts[e.Category]; own {
+		debit(cmp.Or(e.Account, f.accountCode(contra, e.Place)), minus(amount))
+	}
 	return lines
 }
 
@@ -107,7 +116,7 @@ func (c *Close) PositionTable() Table {
 	t := Table{Name: "Positions", Numbers: []string{
 		"opening", "in", "inCount", "out", "outCount", "refunds", "refundsCount", "fees", "feesCount", "suspense", "suspenseCount",
 		"transfers", "transfersCount", "adjustments", "adjustmentsCount", "closing", "inFlight", "inFlightCount",
-		"statementBalance", "difference",
+		"statementBalance", "difference", "refundsIn", "refundsOut",
 	}}
 	t.Rows = [][]string{append([]string{"tenantId", "date", "state", "place", "currency"}, t.Numbers...)}
 	for _, p := range c.Positions {
@@ -115,7 +124,8 @@ func (c *Close) PositionTable() Table {
 		for _, sum := range p.movements() {
 			row = append(row, sum.Amount, strconv.FormatInt(sum.Count, 10))
 		}
-		t.Rows = append(t.Rows, append(row, p.Closing, p.InFlight.Amount, strconv.FormatInt(p.InFlight.Count, 10), p.Statement, p.Difference))
+		row = append(row, p.Closing, p.InFlight.Amount, strconv.FormatInt(p.InFlight.Count, 10), p.Statement, p.Difference)
+		t.Rows = append(t.Rows, append(row, p.RefundsIn.Amount, p.RefundsOut.Amount))
 	}
 	return t
 }

@@ -40,11 +40,14 @@ func plus(currency string, a, b ops.Sum) ops.Sum {
 	return ops.Sum{Count: a.Count + b.Count, Amount: add(currency, a.Amount, b.Amount)}
 }
 
+// lowered returns the part of a day's refunds that has lowered the position. The entry must have Raised.
+func lowered(e ops.DayEntry) ops.Sum { return plus(e.Currency, e.Sum, negate(*e.Raised)) }
+
 // merge adds up the entries of one kind, and drops those that cancel out.
 func merge(entries []ops.DayEntry) []ops.DayEntry {
 	order := func(a, b ops.DayEntry) int {
 		return cmp.Or(cmp.Compare(a.Date, b.Date), cmp.Compare(a.Place, b.Place),
-			cmp.Compare(a.Currency, b.Currency), cmp.Compare(a.Category, b.Category), cmp.Compare(a.Grant, b.Grant))
+			cmp.Compare(a.Currency, b.Currency), cmp.Compare(a.Category, b.Category), cmp.Compare(a.Grant, b.Grant), cmp.Compare(a.Account, b.Account))
 	}
 	merged := []ops.DayEntry{}
 	for _, e := range slices.SortedFunc(slices.Values(entries), order) {
@@ -96,10 +99,15 @@ func entriesOf(day *ops.DayFigures) []ops.DayEntry {
 	entries := slices.Clone(day.Entries)
 	stated := statedEntries(day)
 	for _, b := range day.Bookings {
-		if b.Category() != "" {
-			sum := ops.Sum{Count: 1, Amount: b.Amount.Value}
-			stated = append(stated, ops.DayEntry{Date: day.Date, Place: b.Place, Currency: b.Amount.Currency, Category: b.Category(), Sum: sum})
+		if b.Category() == "" {
+			continue
 		}
+		e := ops.DayEntry{Date: day.Date, Place: b.Place, Currency: b.Amount.Currency, Category: b.Category()}
+		e.Sum = ops.Sum{Count: 1, Amount: b.Amount.Value}
+		if e.Category != ops.CategoryWriteOffs {
+			e.Account = day.AccountRules.AccountFor(b.Text)
+		}
+		stated = append(stated, e)
 	}
 	entries = slices.DeleteFunc(entries, func(e ops.DayEntry) bool {
 		return slices.ContainsFunc(stated, func(s ops.DayEntry) bool {
@@ -168,6 +176,9 @@ func (s positions) complete(day *ops.DayFigures, entries []ops.DayEntry) []Posit
 			sum, e.Count = &p.Adjustments, max(e.Count, -e.Count)
 		}
 		*sum = plus(e.Currency, *sum, e.Sum)
+		if e.Raised != nil {
+			p.RefundsIn, p.RefundsOut = plus(e.Currency, p.RefundsIn, *e.Raised), plus(e.Currency, p.RefundsOut, lowered(e))
+		}
 	}
 	for _, e := range day.InFlight {
 		p := s.at(e.Place, e.Currency)

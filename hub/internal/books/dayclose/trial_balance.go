@@ -14,6 +14,10 @@ const openingAccount = "opening-balances"
 
 type accountKey struct{ account, currency string }
 
+func (k accountKey) compare(other accountKey) int {
+	return cmp.Or(cmp.Compare(k.currency, other.currency), cmp.Compare(k.account, other.account))
+}
+
 // accountTotals are one row of a trial balance. broughtForward and openingFloat are negative for a credit.
 type accountTotals struct{ broughtForward, openingFloat, debits, credits string }
 
@@ -71,10 +75,7 @@ func (c *Calendar) TrialBalance(from, to string) Table {
 		"broughtForward", "openingFloat", "journalDebits", "journalCredits", "debit", "credit",
 	}}
 	table.Rows = [][]string{append([]string{"tenantId", "from", "date", "account", "currency"}, table.Numbers...)}
-	order := func(a, b accountKey) int {
-		return cmp.Or(cmp.Compare(a.currency, b.currency), cmp.Compare(a.account, b.account))
-	}
-	for _, key := range slices.SortedFunc(maps.Keys(accounts), order) {
+	for _, key := range slices.SortedFunc(maps.Keys(accounts), accountKey.compare) {
 		t, row := accounts[key], []string{c.tenant, from, to, key.account, key.currency}
 		debit, credit := sides(t.balance(key.currency))
 		for _, amount := range []string{t.broughtForward, t.openingFloat, t.debits, t.credits, debit, credit} {

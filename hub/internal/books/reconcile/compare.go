@@ -94,6 +94,8 @@ type rules struct {
 	current     *ops.StoredStatement
 	bookings    bookings
 	adjustments adjustments
+	// accountRules choose the ledger accounts of charges and transfers.
+	accountRules ops.AccountRules
 	// limits bound each row that its type explains, and dayLimits their sum.
 	limits, dayLimits typeLimits
 	// suspense has the suspense accounts that are compared, by currency.

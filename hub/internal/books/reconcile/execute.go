@@ -142,6 +142,7 @@ func (e *execution) run(ctx context.Context, statement []byte) (*run, error) {
 		payments: storedPayments{ops.NewPaymentRecords(e.store), e.store}, history: historyOf(e.store),
 		system: tenant.System, catchUp: e.CatchUp,
 	}
+	r.accountRules = tenant.AccountRules
 	r.limits, r.dayLimits, r.suspense = tenant.MaxExplained, tenant.MaxExplainedPerDay, tenant.SuspenseAccounts
 	r.furtherSystems = tenant.FurtherSystems
 	if tenant.Habits != nil {

@@ -26,10 +26,10 @@ type position struct {
 // figures adds up the day for its close. Each amount of the day's payments and rows is in one sum, or in one open item.
 type figures struct {
 	*rules
-	// moves are by the name of their grant, which is empty for most payments.
-	moves            map[string]moveSums
-	inFlight, stated moveSums
-	open             []ops.OpenItem
+	// moves are those of payments, and stated those of a provider's own rows.
+	moves, stated labelledSums
+	inFlight      moveSums
+	open          []ops.OpenItem
 	// filling has the last page of each figure, and full the pages that wait to be stored.
 	filling map[ops.Figure]*ops.ItemPage
 	full    []ops.ItemPage
@@ -37,7 +37,7 @@ type figures struct {
 
 func newFigures(r *rules) *figures {
 	return &figures{
-		rules: r, moves: map[string]moveSums{}, inFlight: moveSums{}, stated: moveSums{}, filling: map[ops.Figure]*ops.ItemPage{},
+		rules: r, moves: labelledSums{}, inFlight: moveSums{}, stated: labelledSums{}, filling: map[ops.Figure]*ops.ItemPage{},
 	}
 }
 
@@ -114,10 +114,7 @@ func (f *figures) addPayment(p *payment, difference map[position]int64) {
 		switch {
 		case m.Category == ops.CategoryCharges && f.floats[at]: // it counts when a statement has it
 		case p.Today && p.State == contract.Committed:
-			if f.moves[p.Grant] == nil {
-				f.moves[p.Grant] = moveSums{}
-			}
-			f.moves[p.Grant].add(m)
+			f.moves.add(entryLabel{grant: p.Grant}, m)
 			f.list(m, item)
 			difference[at] -= m.Amount.Minor
 		case !p.State.Final() && p.Started < f.day.to.UnixMilli():
@@ -134,15 +131,15 @@ var ownCategories = map[statement.Kind]ops.Category{
 
 // addRow counts the charges and transfers in a row, and returns the rest of what it has moved.
 func (f *figures) addRow(row accountedRow, from *ops.StoredStatement, p *payment) (rest int64) {
-	state := func(category ops.Category, minor int64) {
+	state := func(category ops.Category, minor int64, description string) {
 		m := move{positionOf(from), category, amount{minor, row.Amount.Currency}}
-		f.stated.add(m)
+		f.stated.add(entryLabel{account: f.accountRules.AccountFor(description)}, m)
 		f.list(m, ops.DayItem{Reference: cmp.Or(row.Receipt, row.Key), Text: row.Text, Break: row.rule})
 	}
 	rest = row.Amount.Minor
 	ofPayment := p != nil && p.moved().Currency != "" && p.matches(row.line) && !p.opposes(row.line)
 	if category := ownCategories[statement.Kind(row.fate)]; category != "" {
-		state(category, rest)
+		state(category, rest, row.Text+" "+string(row.Kind))
 		rest, ofPayment = 0, false
 	}
 	hasFee := !from.FeesIncluded
@@ -151,7 +148,7 @@ func (f *figures) addRow(row accountedRow, from *ops.StoredStatement, p *payment
 		rest = p.moved().Minor
 	}
 	if hasFee && row.Fee != 0 {
-		state(ops.CategoryCharges, -row.Fee)
+		state(ops.CategoryCharges, -row.Fee, string(statement.Charge)) // The description is the payment's.
 	}
 	return rest
 }
@@ -173,22 +170,11 @@ func (f *figures) list(m move, item ops.DayItem) {
 	page.Items = append(page.Items, item)
 }
 
-// entries returns the sums of the COMMITTED payments, with those of each grant apart.
-func (f *figures) entries() []ops.DayEntry {
-	entries := []ops.DayEntry{}
-	for _, grant := range slices.Sorted(maps.Keys(f.moves)) {
-		for _, e := range f.moves[grant].entries(f.date) {
-			e.Grant = grant
-			entries = append(entries, e)
-		}
-	}
-	return entries
-}
-
 // finish writes the sums into a day, and queues the last pages.
 func (f *figures) finish(day *ops.DayFigures) {
 	day.Date, day.TimeZone, day.ReadAt, day.EndsAt = f.date, f.day.from.Location().String(), f.began.UnixMilli(), f.day.to.UnixMilli()
-	day.Entries, day.InFlight, day.Stated, day.Open = f.entries(), f.inFlight.entries(f.date), f.stated.entries(f.date), f.open
+	day.Entries, day.InFlight, day.Stated = f.moves.entries(f.date), f.inFlight.entries(f.date), f.stated.entries(f.date)
+	day.Open, day.AccountRules = f.open, f.accountRules
 	day.Statements = slices.DeleteFunc(slices.Clone(f.statements), func(s ops.StoredStatement) bool { return s.Date != f.date })
 	for page := range maps.Values(f.filling) {
 		f.full = append(f.full, *page)

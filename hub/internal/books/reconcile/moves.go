@@ -187,34 +187,3 @@ func categoryOf(role model.Role, a amount, refund bool) ops.Category {
 	}
 	return ops.CategoryOut
 }
-
-// moveSums add up moves. The amount of each key has only its currency.
-type moveSums map[move]*total
-
-func (s moveSums) add(moves ...move) {
-	for _, m := range moves {
-		a := m.Amount
-		if a.Currency == "" {
-			continue
-		}
-		m.Amount.Minor = 0
-		if s[m] == nil {
-			s[m] = &total{}
-		}
-		s[m].add(a)
-	}
-}
-
-func (s moveSums) entries(date string) []ops.DayEntry {
-	entries := []ops.DayEntry{}
-	for m, sum := range s {
-		currency := m.Amount.Currency
-		entries = append(entries, ops.DayEntry{
-			Date: date, Place: m.Place, Currency: string(currency), Category: m.Category, Sum: sum.of(currency),
-		})
-	}
-	slices.SortFunc(entries, func(a, b ops.DayEntry) int {
-		return cmp.Or(cmp.Compare(a.Place, b.Place), cmp.Compare(a.Currency, b.Currency), cmp.Compare(a.Category, b.Category))
-	})
-	return entries
-}

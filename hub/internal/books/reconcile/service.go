@@ -37,6 +37,8 @@ type Tenant struct {
 	Habits func(context.Context) map[string]Habits
 	// AccountCodes are its own names for the accounts of the journal.
 	AccountCodes map[string]string
+	// AccountRules choose other accounts for some charges and transfers.
+	AccountRules ops.AccountRules
 	// MaxExplained has the largest amount that a row's type explains, by charge, interest or sweep, and by currency. Empty is no limit.
 	MaxExplained map[string]map[string]string
 	// MaxExplainedPerDay bounds the sum of those amounts for one day and rail. What it does not list has no such limit.

@@ -45,6 +45,10 @@ func dayShowCommand(a *kit.App) *cobra.Command {
 			"--trial-balance", "/positions.csv?bom=true&report=trial-balance&",
 			c.Flags().String("trial-balance", "", "write the trial balance as of a signed day to this CSV file"),
 		},
+		{
+			"--ages", "/positions.csv?bom=true&report=ages&",
+			c.Flags().String("ages", "", "write the suspense and the receivables as of a signed day, by age, to this CSV file"),
+		},
 		{"--xlsx", "/close.xlsx?", c.Flags().String("xlsx", "", "write the whole close to this workbook")},
 	}
 	c.RunE = func(c *cobra.Command, _ []string) error {
@@ -86,6 +90,12 @@ func printDay(w io.Writer, d *breaks.DayClose) {
 		"CURRENCY", "PLACE", "OPENING", "IN", "OUT", "REFUNDS", "FEES", "SUSPENSE", "TRANSFERS", "ADJUSTMENTS", "CLOSING", "IN FLIGHT",
 		"STATEMENT", "DIFFERENCE",
 	}, rows)
+	for _, p := range d.Positions {
+		if p.RefundsIn.Count+p.RefundsOut.Count > 0 {
+			fmt.Fprintf(w, "refunds of %s: %s in, such as returned payouts, and %s out, such as reversed deposits (%s)\n",
+				p.Place, p.RefundsIn.Amount, p.RefundsOut.Amount, p.Currency)
+		}
+	}
 	for _, item := range d.OpenItems {
 		fmt.Fprintln(w, "open item:", item.Place, item.Date, cmp.Or(item.Reference, "not itemised"), item.Amount, item.Currency)
 	}

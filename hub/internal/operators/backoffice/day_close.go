@@ -199,7 +199,12 @@ func csvOf(table dayclose.Table) document {
 }
 
 // dayReports are the reports as of a signed day, in the order of their worksheets.
-var dayReports = []string{"trial-balance"}
+var dayReports = []string{reportTrialBalance, reportAges}
+
+const (
+	reportTrialBalance = "trial-balance"
+	reportAges         = "ages"
+)
 
 // report returns one of dayReports. from is the first day of its period, and may be empty.
 func (a *dayCloseAPI) report(ctx context.Context, name, from string, day *dayclose.Close) (dayclose.Table, error) {
@@ -213,7 +218,11 @@ func (a *dayCloseAPI) report(ctx context.Context, name, from string, day *dayclo
 	if err != nil {
 		return dayclose.Table{}, err
 	}
-	return calendar.TrialBalance(cmp.Or(from, day.Date), day.Date), nil
+	if name == reportTrialBalance {
+		return calendar.TrialBalance(cmp.Or(from, day.Date), day.Date), nil
+	}
+	open, err := ops.OpenAmountsAt(ctx, a.store, day.Tenant, day.Cutoff())
+	return calendar.AgedItems(&day.Figures, open), err
 }
 
 // exportDayCloseWorkbook serves GET /api/v1/day-closes/{tenant}/{date}/close.xlsx.

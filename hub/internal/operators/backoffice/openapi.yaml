@@ -902,7 +902,7 @@ paths:
       tags: [lists]
       summary: "The positions of a day, or a report as of a signed day"
       parameters:
-        - {name: report, in: query, schema: {type: string, enum: [trial-balance]}, description: "exports this in place of the positions"}
+        - {name: report, in: query, schema: {type: string, enum: [trial-balance, ages]}, description: "exports this in place of the positions"}
         - {name: from, in: query, schema: {type: string, format: date}, description: "exports the signed days from this one on"}
         - {name: tenant, in: path, required: true, schema: {type: string}}
         - {name: date, in: path, required: true, schema: {type: string}}
@@ -4876,6 +4876,8 @@ components:
         currency: {type: string}
         category: {type: string, enum: [in, out, refunds, fees, suspense, charges, transfers, write-offs]}
         grant: {type: string, description: "the named grant that has paid the entry's payments"}
+        ledgerAccount: {type: string, description: "the account that one of the tenant's accountRules has chosen"}
+        raised: {$ref: "#/components/schemas/Sum"}
         count: {type: integer}
         amount: {type: string, description: "negative if it lowers the position"}
         bookedOn: {type: string, format: date, description: "of a change: the later signed day that has it"}
@@ -4915,6 +4917,8 @@ components:
               in: {$ref: "#/components/schemas/Sum"}
               out: {$ref: "#/components/schemas/Sum"}
               refunds: {$ref: "#/components/schemas/Sum"}
+              refundsIn: {$ref: "#/components/schemas/Sum"}
+              refundsOut: {$ref: "#/components/schemas/Sum"}
               fees: {$ref: "#/components/schemas/Sum"}
               suspense: {$ref: "#/components/schemas/Sum"}
               transfers: {$ref: "#/components/schemas/Sum"}

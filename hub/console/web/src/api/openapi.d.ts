@@ -4698,6 +4698,9 @@ export interface components {
             category: "in" | "out" | "refunds" | "fees" | "suspense" | "charges" | "transfers" | "write-offs";
             /** @description the named grant that has paid the entry's payments */
             grant?: string;
+            /** @description the account that one of the tenant's accountRules has chosen */
+            ledgerAccount?: string;
+            raised?: components["schemas"]["Sum"];
             count: number;
             /** @description negative if it lowers the position */
             amount: string;
@@ -4739,6 +4742,8 @@ export interface components {
                 in: components["schemas"]["Sum"];
                 out: components["schemas"]["Sum"];
                 refunds: components["schemas"]["Sum"];
+                refundsIn?: components["schemas"]["Sum"];
+                refundsOut?: components["schemas"]["Sum"];
                 fees: components["schemas"]["Sum"];
                 suspense: components["schemas"]["Sum"];
                 transfers: components["schemas"]["Sum"];
@@ -6661,7 +6666,7 @@ export interface operations {
         parameters: {
             query?: {
                 /** @description exports this in place of the positions */
-                report?: "trial-balance";
+                report?: "trial-balance" | "ages";
                 /** @description exports the signed days from this one on */
                 from?: string;
                 /** @description true: begin with a byte order mark, which Excel needs to read UTF-8 */

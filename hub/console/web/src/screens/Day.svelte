@@ -86,6 +86,11 @@
               <tr class="edge"><th scope="row">{t('position.opening')}</th>{#each positions as p (p.place)}<td class="end">{amount(p.opening, currency)}</td>{/each}</tr>
               {#each finance.movements as m (m)}
                 <tr><th scope="row" class="inner">{t(`position.${m}`)}</th>{#each positions as p (p.place)}{@render figure(p, m)}{/each}</tr>
+                {#if m === 'refunds' && positions.some(p => p.refundsIn)}
+                  {#each ['refundsIn', 'refundsOut'] as const as side (side)}
+                    <tr class="soft"><th scope="row" class="inner part">{t(`position.${side}`)}</th>{#each positions as p (p.place)}<td class="end">{amount(p[side]?.amount ?? '0', currency)}</td>{/each}</tr>
+                  {/each}
+                {/if}
               {/each}
               <tr class="edge"><th scope="row">{t('position.closing')}</th>{#each positions as p (p.place)}<td class="end">{amount(p.closing, currency)}</td>{/each}</tr>
               <tr><th scope="row" class="inner">{t('position.inFlight')}</th>{#each positions as p (p.place)}{@render figure(p, 'inFlight')}{/each}</tr>
@@ -137,6 +142,7 @@
   .positions :is(td, tbody th) { padding-block: .4rem; }
   .edge :is(th, td) { font-weight: 650; background: var(--sunk); }
   .positions .inner { padding-left: 1.75rem; font-weight: 400; }
+  .positions .part { padding-left: 2.75rem; color: inherit; }
   .positions tr:last-child th[scope] { border-bottom: 0; }
   .n { margin-right: .6rem; }
   summary { padding: .7rem 1rem; cursor: pointer; font-weight: 650; }

@@ -96,6 +96,7 @@ export const correctionsEn = {
   'warning.debited-by-hand': 'payhub posts no debit: check that staff have posted it',
   'warning.earlier-returns': 'Returns are booked already',
   'warning.holder-unchecked': 'The account’s holder was not checked',
+  'warning.large-charge': 'The charge is more than a tenth of its payments, so check that no row is missing',
   'warning.late-report': 'If the provider reports this money under another reference, it is credited twice',
   'warning.loss-accepted': 'Lost debits can be spent again, lost credits stay missing, and payouts whose holds are lost are sent',
   'warning.may-be-return': 'This may be the return of a payout',

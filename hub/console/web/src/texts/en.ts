@@ -825,6 +825,8 @@ export const en = {
   'position.in': 'Payments in',
   'position.out': 'Payments out',
   'position.refunds': 'Refunds',
+  'position.refundsIn': 'Returned payouts and refunds in',
+  'position.refundsOut': 'Reversed deposits and refunds out',
   'position.fees': 'Fees and charges',
   'position.charges': 'Provider’s charges',
   'position.suspense': 'Suspense',

@@ -826,6 +826,8 @@ export const fr: Texts = {
   'position.in': 'Paiements reçus',
   'position.out': 'Paiements émis',
   'position.refunds': 'Remboursements',
+  'position.refundsIn': 'Décaissements retournés et remboursements reçus',
+  'position.refundsOut': 'Dépôts annulés et remboursements versés',
   'position.fees': 'Frais et commissions',
   'position.charges': 'Frais du prestataire',
   'position.suspense': 'Compte d’attente',

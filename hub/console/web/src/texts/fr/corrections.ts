@@ -97,6 +97,7 @@ export const correctionsFr: Record<keyof typeof correctionsEn, string> = {
   'warning.debited-by-hand': 'payhub ne passe aucun débit : vérifiez que le personnel l’a passé',
   'warning.earlier-returns': 'Des retours sont déjà comptabilisés',
   'warning.holder-unchecked': 'Le titulaire du compte n’est pas vérifié',
+  'warning.large-charge': 'Les frais dépassent un dixième des paiements : vérifiez qu’aucune ligne ne manque',
   'warning.late-report': 'Si le prestataire signale ces fonds sous une autre référence, ils sont crédités deux fois',
   'warning.loss-accepted': 'Les débits perdus peuvent être dépensés à nouveau, les crédits perdus restent absents, et les versements dont la réservation est perdue sont envoyés',
   'warning.may-be-return': 'Il peut s’agir du retour d’un versement',
