@@ -3,6 +3,7 @@ package years
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -79,8 +80,12 @@ func TestABucketThatRejectsOneFileOfEachBackup(t *testing.T) {
 		}
 		store, err := backup.Open(b.address, os.Getenv)
 		must(t, err)
-		if folders, err := store.Folders(t.Context()); err != nil || len(folders) != 3 {
-			t.Errorf("the bucket has %v, want the archive, and one backup with its chain: %v", folders, err)
+		folders, err := store.Folders(t.Context())
+		must(t, err)
+		// The rejection cancels the other uploads, so the backup has a chain only if one of them was faster.
+		ownChain := "chain-" + folders[0]
+		if folders = slices.DeleteFunc(folders, func(name string) bool { return name == ownChain }); len(folders) != 2 {
+			t.Errorf("the bucket has %v, want the archive, and one backup with its chain", folders)
 		}
 		b.set(works)
 		prometheus.expectAfter(15 * time.Minute)
