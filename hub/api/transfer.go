@@ -2,7 +2,6 @@ package api
 
 import (
 	"encoding/json"
-	"fmt"
 	"regexp"
 	"time"
 
@@ -136,7 +135,7 @@ func (g *GeoCode) validate(v *violations) {
 // validate keeps to the limits of FSPIOP's ExtensionList.
 func (l ExtensionList) validate(v *violations) {
 	if len(l.Extension) > maxExtensions {
-		v.add(codeFormat, "extensionList.extension", fmt.Sprintf("has more than %d entries", maxExtensions))
+		v.add(codeFormat, "extensionList.extension", "has more than %d entries", maxExtensions)
 		return
 	}
 	for _, e := range l.Extension {
@@ -150,7 +149,7 @@ func (l ExtensionList) validate(v *violations) {
 
 func validateCustomData(all []CustomDatum, v *violations) {
 	if len(all) > maxCustomData {
-		v.add(codeFormat, "customData", fmt.Sprintf("has more than %d entries", maxCustomData))
+		v.add(codeFormat, "customData", "has more than %d entries", maxCustomData)
 	}
 	for _, d := range all {
 		if d.Key == "" {

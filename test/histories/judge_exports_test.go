@@ -53,13 +53,15 @@ func (w *world) judgeReports() {
 	journal := map[string]cents{}
 	for _, day := range w.days {
 		path := "/api/v1/day-closes/greenbank/" + day
-		var shown struct{ Obstacle string }
+		var shown struct{ State, Obstacle string }
 		if w.hub.get(operator, path).into(&shown); strings.HasSuffix(shown.Obstacle, "is not reconciled") {
 			return
 		}
-		if problem := w.hub.act("/day-closes/greenbank/"+day+"/sign", object{}); problem != "" {
-			w.fail(books, "a day cannot be signed", nil, "%s: %s", day, problem)
-			return
+		if shown.State != "SIGNED" {
+			if problem := w.hub.act("/day-closes/greenbank/"+day+"/sign", object{}); problem != "" {
+				w.fail(books, "a day cannot be signed", nil, "%s: %s", day, problem)
+				return
+			}
 		}
 		within(time.Minute, func() bool { return w.hub.get(operator, path+"/positions.csv?report=ages").ok() })
 		for _, line := range w.readTable(path + "/journal.csv") {

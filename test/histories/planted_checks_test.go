@@ -136,6 +136,11 @@ const (
 func TestPlantedBugsTripTheChecksOfTheViews(t *testing.T) {
 	testkit.Integration(t)
 	remainders, all := (*world).compareRemainders, (*world).judgeViews
+	reports := func(w *world) {
+		w.reconcile()
+		w.judgeJournal()
+		w.judgeReports()
+	}
 	const rejection, acceptance = http.StatusConflict, http.StatusOK
 	testFaults(t, manySequels, []fault{
 		{"inSuspense differs from the payment's money", hides("/v1/payments/", "inSuspense"), remainders},
@@ -160,6 +165,9 @@ func TestPlantedBugsTripTheChecksOfTheViews(t *testing.T) {
 		{"a batch's counts differ from its payments", hides("/v1/batches", "committed"), all},
 		{"a batch's counts hide a returned row", hides("/v1/batches", "returned"), all},
 		{"a result file hides a returned row", rewrites("result.csv", "RETURNED", ""), all},
+		{"the exported fees differ from the journal", rewrites("transfers.csv", "feeIncome", "hidden"), reports},
+		{"the trial balance differs from the journals", rewrites("trial-balance", "customers", "hidden"), reports},
+		{"the aged items differ from the journals", rewrites("report=ages", `(suspense,USD,)[^,]+`, "${1}not itemised"), reports},
 		{"an approved action never ends", rewrites("/api/v1/actions?", `"state":"DONE"`, `"state":"RUNNING"`), (*world).judgeEnding},
 		{"a listed payment cannot be read", responds("/v1/payments/", http.StatusNotFound, "{}"), all},
 		{"an accepted order is not listed", shows("p4", func(p *payment) { p.ID = "other" }), all},
