@@ -92,7 +92,8 @@ func (w witnesses) follow(requestID, paymentID string, hub, rail *executable.Pro
 	for _, id := range []string{requestID, traceID} {
 		testkit.Succeeds(w.T, "the timeline of "+id+" is complete", func() error {
 			out, err := run(w.T, w.dir, w.addresses, executable.Path(w.T), "payment", "show", id)
-			for _, want := range []string{paymentID, requestID, "Screen: completed", "Payout at wallets: succeeded", "payment.committed: delivered"} {
+			events := []string{"Screen: completed", "Payout at wallets: succeeded", "payment.committed: delivered"}
+			for _, want := range append(events, paymentID, requestID) {
 				if err != nil || !strings.Contains(out, want) {
 					return fmt.Errorf("%v: %q is missing in %s", err, want, out)
 				}

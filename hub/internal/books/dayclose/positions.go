@@ -46,8 +46,8 @@ func lowered(e ops.DayEntry) ops.Sum { return plus(e.Currency, e.Sum, negate(*e.
 // merge adds up the entries of one kind, and drops those that cancel out.
 func merge(entries []ops.DayEntry) []ops.DayEntry {
 	order := func(a, b ops.DayEntry) int {
-		return cmp.Or(cmp.Compare(a.Date, b.Date), cmp.Compare(a.Place, b.Place),
-			cmp.Compare(a.Currency, b.Currency), cmp.Compare(a.Category, b.Category), cmp.Compare(a.Grant, b.Grant), cmp.Compare(a.Account, b.Account))
+		return cmp.Or(cmp.Compare(a.Date, b.Date), cmp.Compare(a.Place, b.Place), cmp.Compare(a.Currency, b.Currency),
+			cmp.Compare(a.Category, b.Category), cmp.Compare(a.Grant, b.Grant), cmp.Compare(a.Account, b.Account))
 	}
 	merged := []ops.DayEntry{}
 	for _, e := range slices.SortedFunc(slices.Values(entries), order) {
