@@ -125,14 +125,26 @@ func (s *subscription) streamOnce(ctx context.Context) (got bool, err error) {
 		// (Zeebe): those only a poll finds.
 		full := len(s.slots) == cap(s.slots)
 		if ctx.Err() != nil || !s.acquire(ctx) {
-			if !s.handBack(job) {
-				return got, ctx.Err()
-			}
-			continue // Recv fails only after what had arrived before the end was read
+			s.handBackUnread(job, stream)
+			return got, ctx.Err()
 		}
 		s.begin(job)
 		if full {
 			s.pollNow()
+		}
+	}
+}
+
+// handBackUnread returns a job, and those that have arrived behind it on a cancelled stream. It first reads the stream to its end, because
+// the gateway could otherwise push a returned job into the same stream again.
+func (s *subscription) handBackUnread(first *gatewaypb.ActivatedJob, stream gatewaypb.Gateway_StreamActivatedJobsClient) {
+	unread := []*gatewaypb.ActivatedJob{first}
+	for job, err := stream.Recv(); err == nil; job, err = stream.Recv() {
+		unread = append(unread, job)
+	}
+	for _, job := range unread {
+		if !s.handBack(job) {
+			return
 		}
 	}
 }

@@ -63,6 +63,8 @@ type job struct {
 
 type pushing struct {
 	request *gatewaypb.StreamActivatedJobsRequest
+	// ended returns an error as soon as the worker has cancelled the stream, which is before its call returns.
+	ended func() error
 	jobs    chan *gatewaypb.ActivatedJob
 }
 
@@ -284,7 +286,7 @@ func (g *Gateway) push() {
 	for _, key := range g.order {
 		for s := range g.streams {
 			j := g.jobs[key]
-			if j.State != "activatable" || s.request.Type != j.Type || len(s.jobs) == cap(s.jobs) {
+			if j.State != "activatable" || s.request.Type != j.Type || len(s.jobs) == cap(s.jobs) || s.ended() != nil {
 				continue
 			}
 			s.jobs <- j.activate(s.request.Timeout, s.request.FetchVariable)

@@ -60,7 +60,7 @@ func (g *Gateway) StreamActivatedJobs(r *gatewaypb.StreamActivatedJobsRequest, s
 		return status.Error(codes.Unimplemented, "no job streams")
 	}
 	defer g.calling()()
-	s := &pushing{request: r, jobs: make(chan *gatewaypb.ActivatedJob, 64)}
+	s := &pushing{request: r, ended: stream.Context().Err, jobs: make(chan *gatewaypb.ActivatedJob, 64)}
 	g.mu.Lock()
 	g.streams[s] = true
 	g.mu.Unlock()
