@@ -122,6 +122,7 @@ type ReconciliationResult struct {
 	Carried int64 `json:"carried"`
 	Cleared int64 `json:"cleared"`
 	// Uncovered counts the day's committed payments with other institutions that the run's statement is not about, and that no other has.
+	// It is zero on a day without any statement.
 	Uncovered int64 `json:"uncovered"`
 	// Statement is set if the run had one.
 	Statement *StatementSummary `json:"statement,omitempty"`

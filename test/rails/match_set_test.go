@@ -147,6 +147,10 @@ func TestAWithdrawalInTheProvidersPortalIsDebitedToItsCustomer(t *testing.T) {
 		time.Sleep(2 * time.Hour) // The hub collects the debt from the returned money.
 		h.expectBooks("green-1 953.00, green-shop 30.00")
 		h.expectAt("/api/v1/receivables", `"items":[]`)
+
+		h.deposit("green-shop", "5")
+		time.Sleep(time.Minute)
+		expectText(h.t, h.run("reconcile", "--tenant", "greenbank", "--date", currentDay()), "on no statement yet: 1\n")
 	})
 }
 

@@ -81,8 +81,10 @@ func (p *payment) isOutsideOf(l line) bool { return l.inBalance && p.Transit.Pla
 // reportRemainder reports a payment whose rows do not agree with it.
 func (r *rules) reportRemainder(g *group, p *payment, s *rowSet, v *verdict) {
 	left := r.subtract(p, s, v.inFlight)
-	if left.isInTransit && !v.inFlight && r.current != nil && p.Today && p.Transit.Place != "" {
-		v.atCutoff, v.uncovered = covers(r.current, p), !covers(r.current, p)
+	if left.isInTransit && !v.inFlight && p.Today && p.Transit.Place != "" {
+		v.atCutoff = r.current != nil && covers(r.current, p)
+		isOfDay := func(s ops.StoredStatement) bool { return s.Date == r.date }
+		v.uncovered = !v.atCutoff && slices.ContainsFunc(r.statements, isOfDay)
 	}
 	if stale := r.staleBooking(g, p, left); stale != "" && !v.inFlight {
 		detail := "the difference that the break " + stale + " has booked is gone: undo that with payhub break reverse"

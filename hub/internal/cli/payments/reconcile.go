@@ -275,6 +275,9 @@ func (o *reconcileOutput) text(w io.Writer) {
 	if r.Breaks > printedBreaks {
 		fmt.Fprintf(w, "and %d more: use --csv or -o json\n", r.Breaks-printedBreaks)
 	}
+	if r.Uncovered > 0 {
+		fmt.Fprintf(w, "payments with other institutions that are on no statement yet: %d\n", r.Uncovered)
+	}
 	for _, warning := range r.Warnings {
 		fmt.Fprintln(w, "warning: "+warning)
 	}
@@ -314,8 +317,5 @@ func printStatement(w io.Writer, r *ops.ReconciliationResult) {
 	}
 	if !s.Directed && s.Rows > 0 {
 		fmt.Fprintln(w, "  the statement does not mark its rows as money in or money out, so directions were not compared")
-	}
-	if r.Uncovered > 0 {
-		fmt.Fprintf(w, "  payments with other institutions that are on no statement yet: %d\n", r.Uncovered)
 	}
 }

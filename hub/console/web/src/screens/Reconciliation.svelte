@@ -53,6 +53,7 @@
       {#if r.result}
         {#if r.result.statement?.newAccounts && !r.withdrawn}<p class="card pad wait wrap">{t('statement.new', { account: r.result.statement.newAccounts.join(', ') })}</p>{/if}
         {#each r.result.warnings as warning, i (i)}<p class="card pad wait wrap">{warning}</p>{/each}
+        {#if r.result.uncovered}<p class="card pad">{t('rows.uncovered', { n: r.result.uncovered })}</p>{/if}
         {#if r.result.carried || r.result.cleared}<p class="card pad">{t('run.carried', { payments: count(r.result.carried ?? 0), breaks: count(r.result.cleared ?? 0) })}</p>{/if}
         {#if r.result.statement}
           {@const s = r.result.statement}
@@ -60,7 +61,6 @@
             <header><h2>{t('run.rows', { n: s.rows })}</h2><span class="soft small">{[named('format', s.format), ...s.places.map(place)].join(' · ')}</span></header>
             <div class="pad"><StatementRows statement={s} /></div>
             {#if s.rows && !s.directed}<p class="remark soft">{t('rows.undirected')}</p>{/if}
-            {#if r.result.uncovered}<p class="remark soft">{t('rows.uncovered', { n: r.result.uncovered })}</p>{/if}
           </section>
         {/if}
         <section class="card">
