@@ -28,6 +28,9 @@ func statementListCommand(a *kit.App) *cobra.Command {
 		Heading: []string{"RUN", "STATE", "TENANT", "DAY", "BY", "FILE", "STATEMENT"},
 		Row: func(r *ops.Reconciliation) []string {
 			row := []string{r.ID, string(r.State), r.Tenant, r.Date, r.By, "", ""}
+			if r.Held != nil { // Its run has only checked the file, and has not failed at that.
+				row[1] = "-"
+			}
 			if r.Statement != nil {
 				row[5], row[6] = r.Statement.Name, statementState(r)
 			}

@@ -96,7 +96,8 @@ func transferShowCommand(a *kit.App) *cobra.Command {
 				}
 				shown.channelTransfer, err = transferState(c.Context(), a, "payment show", shown.Details.Tenant, id)
 			}
-			if kit.HasStatus(err, http.StatusForbidden) { // a user has no role at the payment API
+			// A user has no role at the payment API, and in a sandbox with keys no credential either.
+			if kit.HasStatus(err, http.StatusForbidden) || kit.HasStatus(err, http.StatusUnauthorized) {
 				if shown.Details == nil { // the cause is then that of the operations store
 					if shown.Details, err = readDetails(c.Context(), a, id); err != nil {
 						return err

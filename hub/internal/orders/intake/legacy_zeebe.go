@@ -15,7 +15,7 @@ func (s *Service) startOnZeebe(ctx context.Context, once sdk.Once) (Accepted, er
 		return Accepted{}, &UnsupportedError{Field: FieldCallback, Reason: why}
 	}
 	if _, err := s.Engine.Create(ctx, once.ProcessID, once.Variables); err != nil {
-		return Accepted{}, explainUndeployed(once.ProcessID, err)
+		return Accepted{}, explainUndeployed(once, err)
 	}
 	s.Log.Warn("the engine is a plain Zeebe: a repeated request starts its flow again, and payments cannot be looked up")
 	return Accepted{Key: once.OnceKey, OnZeebe: true}, nil

@@ -112,13 +112,17 @@ func (s *Service) create(ctx context.Context, r Request) (Accepted, error) {
 		created, err = StartOn(ctx, s.Engine, r)
 		return err
 	})
-	return Accepted{Key: r.Once.OnceKey, Repeated: !created}, explainUndeployed(r.Once.ProcessID, err)
+	return Accepted{Key: r.Once.OnceKey, Repeated: !created}, explainUndeployed(r.Once, err)
 }
 
-func explainUndeployed(flow string, err error) error {
+func explainUndeployed(once sdk.Once, err error) error {
 	_, explained := errors.AsType[*hooks.BindingError](err)
-	if status.Code(err) == codes.NotFound && !explained {
-		return &hooks.BindingError{Reason: fmt.Sprintf("the flow %q is not deployed", flow)}
+	if status.Code(err) != codes.NotFound || explained {
+		return err
 	}
-	return err
+	reason := fmt.Sprintf("the flow %q is not deployed", once.ProcessID)
+	if once.Version > 0 {
+		reason += fmt.Sprintf(" in version %d", once.Version)
+	}
+	return &hooks.BindingError{Reason: reason}
 }
