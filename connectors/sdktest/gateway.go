@@ -65,7 +65,7 @@ type pushing struct {
 	request *gatewaypb.StreamActivatedJobsRequest
 	// ended returns an error as soon as the worker has cancelled the stream, which is before its call returns.
 	ended func() error
-	jobs    chan *gatewaypb.ActivatedJob
+	jobs  chan *gatewaypb.ActivatedJob
 }
 
 // GatewayOption changes what a gateway can do.
