@@ -97,9 +97,9 @@ func (w *world) doubtChoices(it *workItem, m *money) []choice {
 	hasLoan := p != nil && slices.ContainsFunc(p.Legs, func(l leg) bool { return l.Account == eve || isLoan(l.Account) })
 	switch {
 	case it.Cause == "BLOCKED" && m != nil && reference == "": // The account that refunds first gets back what was moved from it.
-		return append(w.undoChoices(it, m), choice{offer: "decide:retry", about: it.Cause})
+		return append(w.undoChoices(it, m), w.retryChoices(it)...)
 	case p == nil || reference == "":
-		return []choice{{offer: "decide:retry", about: it.Cause}}
+		return w.retryChoices(it)
 	case it.Cause == "POSSIBLE_DUPLICATE" && w.isCreditedByAnother(p):
 		return []choice{decide(rejected)}
 	case it.Cause == "POSSIBLE_DUPLICATE", w.isExecuted(reference), it.offer("decide:rejected") == nil:
@@ -112,6 +112,15 @@ func (w *world) doubtChoices(it *workItem, m *money) []choice {
 		return []choice{{offer: "decide:resend", about: fmt.Sprint(reference, p.Version)}} // The copy may be lost too.
 	}
 	return []choice{{offer: "decide:retry", about: it.Cause}, {offer: "decide:rejected", about: reference, when: afterAWhile}}
+}
+
+// retryChoices retry a blocked payment once. If two restores have blocked it, the hub asks for a decision about each.
+func (w *world) retryChoices(it *workItem) []choice {
+	all := []choice{{offer: "decide:retry", about: it.Cause}}
+	if w.restores > 1 && strings.Contains(w.read[it.ID], "the hub was restored") {
+		all = append(all, choice{offer: "decide:retry", about: "the later restore", when: afterAWhile})
+	}
+	return all
 }
 
 // operationInDoubt returns the reference that the preview of a decision names, or "".

@@ -218,6 +218,7 @@ func (w *world) restore(s step) {
 		stop("the recovery fails: %s", problem)
 	}
 	w.canRestore = false
+	w.restores++
 	clear(w.uploaded)
 	time.Sleep(5 * time.Second) // the recreated payments settle
 }

@@ -196,6 +196,7 @@ type restoring struct {
 	// backups counts them, and canRestore is true while the latest one has not been restored.
 	backups       int
 	canRestore    bool
+	restores      int
 	previousStore string
 	archive       archiveState
 }
