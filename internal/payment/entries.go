@@ -159,6 +159,8 @@ const (
 	FoundWithdrawn Finding = "withdrawn"
 	// FoundLost means that the place has no trace of the operation, and that every request for it is past its deadline.
 	FoundLost Finding = "lost"
+	// FoundThrottled means that a rate limit has met the first request, whose outcome is unknown.
+	FoundThrottled Finding = "throttled"
 	// FoundOverdue means that the outcome is still unknown after the deadline.
 	FoundOverdue Finding = "overdue"
 	// FoundMissing means that an operator has decided done, and that the place has no trace of the operation.

@@ -152,7 +152,7 @@ func (p *Payment) applyResult(o *Operation, r Result, delivery int32, auditing b
 		p.resolve(o, Done, r.Outcome, now)
 	case FoundRejected:
 		p.resolve(o, Rejected, r.Outcome, now)
-	case FoundPending, FoundOverdue, FoundNotSent, FoundParked, FoundLost, FoundWithdrawn:
+	case FoundPending, FoundOverdue, FoundNotSent, FoundParked, FoundThrottled, FoundLost, FoundWithdrawn:
 		if o.Unresolved() {
 			p.progress(o, r, delivery, now)
 		}
@@ -215,6 +215,11 @@ func (p *Payment) progress(o *Operation, r Result, delivery int32, now int64) {
 		}
 	case FoundParked:
 		p.park(o, r, delivery, now)
+	case FoundThrottled:
+		// A later delivery that has not seen the mark may give the operation up, so none may send copies because of it.
+		if o.FirstSentBy(delivery) {
+			o.Busy = true
+		}
 	case FoundWithdrawn:
 		if o.State == Open {
 			withdraw(p, o, r, now)

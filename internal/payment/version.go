@@ -67,6 +67,8 @@ type Ruleset struct {
 	// Grants lets a flow start payments under named grants. Such a start may ask the caller for the payment's confirmation.
 	// A recovery also brings back the starts that have failed.
 	Grants bool
+	// ThrottledPrompts gives a collection as long as a queue would, if a rate limit has left its outcome unknown.
+	ThrottledPrompts bool
 }
 
 var rulesets = func() map[RulesVersion]Ruleset {
@@ -93,7 +95,7 @@ var rulesets = func() map[RulesVersion]Ruleset {
 	fourth.OpenSplits, fourth.ClaimsDecisions = true, true
 
 	current := fourth
-	current.Grants = true
+	current.Grants, current.ThrottledPrompts = true, true
 	return map[RulesVersion]Ruleset{FirstRules: {}, SecondRules: second, ThirdRules: third, FourthRules: fourth, CurrentRules: current}
 }()
 

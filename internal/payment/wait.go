@@ -20,7 +20,8 @@ type Parking struct {
 	// ParkedAt is when the first wait began, and Parks counts the waits.
 	ParkedAt int64 `json:"parkedAt,omitempty"`
 	Parks    int   `json:"parks,omitempty"`
-	// RetryAt is the end of the backoff after a request that the place did not take. Busy is true if a rate limit was the cause.
+	// RetryAt is the end of the backoff after a request that the place did not take. Busy is true if a rate limit was the cause,
+	// or has left the outcome of the first request unknown.
 	RetryAt int64 `json:"retryAt,omitempty"`
 	Busy    bool  `json:"busy,omitempty"`
 	// Member is set for a payout that waits for a submission, and stays once that is sealed.

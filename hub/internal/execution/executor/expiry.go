@@ -79,6 +79,29 @@ func canWait(p *payment.Payment, since int64) bool {
 	return payment.Age(p.History.AcceptedAt, since) > queuedDeadlines*p.Terms.Timeout()
 }
 
+// isStalePrompt reports whether a collection that its rail never accepted is too old to be sent again. Its payer has stopped waiting.
+func isStalePrompt(d *delivery, o *payment.Operation) bool {
+	return isUnacceptedPrompt(o) && d.payment.Terms.Ruleset().Queues && d.Now >= promptExpiry(d, o)
+}
+
+func isUnacceptedPrompt(o *payment.Operation) bool {
+	return o.Kind == payment.Collect && o.State == payment.Open
+}
+
+func isThrottledPrompt(d *delivery, o *payment.Operation) bool {
+	return isUnacceptedPrompt(o) && o.Busy && d.payment.Terms.Ruleset().ThrottledPrompts
+}
+
+// promptExpiry returns when the last copy of a collection's request may be sent, in ms since the epoch. A rate limit counts as a queue.
+func promptExpiry(d *delivery, o *payment.Operation) int64 {
+	deadline := d.deadline(o.SentAt).UnixMilli()
+	if !isThrottledPrompt(d, o) {
+		return deadline
+	}
+	inQueue := queuedDeadlines * d.payment.Terms.Timeout()
+	return max(deadline, cmp.Or(o.ParkedAt, o.SentAt)+inQueue.Milliseconds())
+}
+
 // pollPause is the time until a job looks again at a place that it has waited for since a time. The last look comes at the expiry.
 func pollPause(d *delivery, since, expiresAt int64) time.Duration {
 	pause := payment.PollBackoff(since, d.Now)

@@ -106,6 +106,8 @@ func (d *delivery) backoff(ctx context.Context, operations []*payment.Operation)
 			pause = submissionPause(ctx, d, o)
 		case o.State == payment.Pending:
 			pause = pendingPause(ctx, d, o)
+		case isThrottledPrompt(d, o) && !isStalePrompt(d, o):
+			pause = pollPause(d, o.Since, promptExpiry(d, o))
 		}
 		reason := "waiting for " + o.Reference + " at " + d.payment.PlaceOf(o).String()
 		if held, isHeld := d.delays.of(o.Reference); isHeld && (held.Queued || o.Waiting()) {
@@ -170,7 +172,7 @@ func (d *delivery) pursue(ctx context.Context, at gated, o *payment.Operation) *
 	case cancelling: // a provider may delete what it cancels, and a copy would be paid
 	case o.Kind == payment.Collect && d.payment.Terms.Received != "": // it is only verified
 	case absent && traits.Idempotent && isStalePrompt(d, o):
-		if d.expired(d.deadline(o.SentAt).UnixMilli()) { // so has the last copy of the request
+		if d.expired(promptExpiry(d, o)) { // so has the last copy of the request
 			return expiry(d, o, "the provider has no trace of it")
 		}
 		return nil
@@ -188,12 +190,6 @@ func (d *delivery) pursue(ctx context.Context, at gated, o *payment.Operation) *
 		return nil
 	}
 	return d.judge(o, answer, traits)
-}
-
-// isStalePrompt reports whether a collection that its rail never accepted is too old to be sent again. Its payer has stopped waiting.
-func isStalePrompt(d *delivery, o *payment.Operation) bool {
-	unaccepted := o.Kind == payment.Collect && o.State == payment.Open
-	return unaccepted && d.payment.Terms.Ruleset().Queues && d.Now >= d.deadline(o.SentAt).UnixMilli()
 }
 
 // dropsCopies reports whether the place would recognize a copy of a request that it has never acknowledged.

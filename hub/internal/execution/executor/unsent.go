@@ -32,6 +32,10 @@ func (u unsent) send(ctx context.Context) *payment.Result {
 	if answer.State == rail.NotSent && payment.MayPark(u.payment, o) {
 		return u.park(ctx, answer)
 	}
+	isThrottled := answer.State == rail.Unknown && answer.Busy
+	if isThrottled && o.Kind == payment.Collect && u.payment.Terms.Ruleset().ThrottledPrompts {
+		return result(o, payment.FoundThrottled, rail.Result{})
+	}
 	if answer.State == rail.Unknown && !answer.Busy { // most lost responses are cleared up here, without another delivery
 		if queried := u.at.query(ctx, o); queried.State != rail.None {
 			answer = queried
