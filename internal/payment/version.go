@@ -20,13 +20,13 @@ const (
 
 // Ruleset lists every difference between the versions. The zero value is [FirstRules].
 type Ruleset struct {
+	restoreRules
+
 	// Queues makes unsent work wait for its place until it expires. Completions wait too, a payment that has waited looks its
 	// parties up again, and an operator can decide a pending operation.
 	Queues bool
 	// CircularRoutes lets a payout stay on any rail of its route, and go back to one that has recovered.
 	CircularRoutes bool
-	// KeepsSuspense keeps a recovery from undoing a diversion to suspense that came after the restore.
-	KeepsSuspense bool
 	// Cancels heeds a [SignalCancellation].
 	Cancels bool
 	// Returns has a success queried again if a callback came during its query.
@@ -53,10 +53,6 @@ type Ruleset struct {
 	Remainder bool
 	// PinsPayer has a scheduled payment find its payer's account when it is accepted.
 	PinsPayer bool
-	// StopsAfterRestore records a cancellation or an expiry while it is still unknown what ran before a restore.
-	StopsAfterRestore bool
-	// StableEvents keeps the id of an outcome's event across a restore, and lets the versions after it exceed the lost ones.
-	StableEvents bool
 	// SlowRails records [Outcome.ExpectedBy] and [Outcome.Cancellable], and lets a submission seal a payout.
 	SlowRails bool
 
@@ -71,12 +67,23 @@ type Ruleset struct {
 	ThrottledPrompts bool
 }
 
+// restoreRules are the rules that matter only after a restore.
+type restoreRules struct {
+	// KeepsSuspense keeps a recovery from undoing a diversion to suspense that came after the restore.
+	KeepsSuspense bool
+	// StopsAfterRestore records a cancellation or an expiry while it is still unknown what ran before a restore.
+	StopsAfterRestore bool
+	// StableEvents keeps the id of an outcome's event across a restore, and lets the versions after it exceed the lost ones.
+	StableEvents bool
+}
+
 var rulesets = func() map[RulesVersion]Ruleset {
 	second := Ruleset{
+		restoreRules: restoreRules{KeepsSuspense: true},
+
 		Cancels:          true,
 		Queues:           true,
 		CircularRoutes:   true,
-		KeepsSuspense:    true,
 		Returns:          true,
 		VerifiesReceipts: true,
 		LateCharges:      true,
