@@ -40,12 +40,21 @@ func signedCents(text, currency string) cents {
 // judgeExportedFees compares the export of payments with the journals' income.
 func (w *world) judgeExportedFees(income cents) {
 	var exported cents
-	for _, row := range w.readTable("/api/v1/transfers.csv?tenant=greenbank") {
+	for _, row := range w.readTable("/api/v1/transfers.csv?anyTenant=greenbank") {
 		exported += signedCents(row["feeIncome"], row["feeIncomeCurrency"])
 	}
 	if exported != income {
 		w.fail(books, "the exported fees differ from the journal", nil, "they are %s, and it has %s", exported, income)
 	}
+}
+
+// sign signs a day, and waits for a reconciliation that the hub has started by itself.
+func (w *world) sign(day string) (problem string) {
+	within(time.Minute, func() bool {
+		problem = w.hub.act("/day-closes/greenbank/"+day+"/sign", object{})
+		return !strings.Contains(problem, "is still running")
+	})
+	return problem
 }
 
 // judgeReports signs the days in their order, as far as none is missing, and compares the reports of each with the journals up to it.
@@ -58,7 +67,7 @@ func (w *world) judgeReports() {
 			return
 		}
 		if shown.State != "SIGNED" {
-			if problem := w.hub.act("/day-closes/greenbank/"+day+"/sign", object{}); problem != "" {
+			if problem := w.sign(day); problem != "" {
 				w.fail(books, "a day cannot be signed", nil, "%s: %s", day, problem)
 				return
 			}
