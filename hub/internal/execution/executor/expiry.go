@@ -98,8 +98,9 @@ func promptExpiry(d *delivery, o *payment.Operation) int64 {
 	if !isThrottledPrompt(d, o) {
 		return deadline
 	}
-	inQueue := queuedDeadlines * d.payment.Terms.Timeout()
-	return max(deadline, cmp.Or(o.ParkedAt, o.SentAt)+inQueue.Milliseconds())
+	// Every node must arrive at the same time, so only the journal counts.
+	noTraits := func() rail.Capabilities { return rail.Capabilities{} }
+	return max(deadline, expiryOf(d.payment, cmp.Or(o.ParkedAt, o.SentAt), 0, true, noTraits))
 }
 
 // pollPause is the time until a job looks again at a place that it has waited for since a time. The last look comes at the expiry.

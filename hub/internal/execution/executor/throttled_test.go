@@ -60,3 +60,17 @@ func TestAPromptWaitsForARateLimitAsInAQueue(t *testing.T) {
 		})
 	}
 }
+
+func TestAThrottledPromptIsNotSentAfterItsCallersExpiry(t *testing.T) {
+	collection := terms()
+	collection.Rules, collection.PayeeTenant, collection.PayerRail = payment.CurrentRules, "green", "acme"
+	collection.ExpiresAt = epoch.Add(45 * time.Second).UnixMilli()
+	h := startReady(t, contract.PaymentCollection, collection)
+	h.provider.idempotent = true
+	limited := failingUntil{onRail{h.provider, "acme"}, h.now().Add(time.Minute), rail.Result{Busy: true}}
+	h.executor.Rails = func(payment.Place) (rail.Rail, bool) { return limited, true }
+	h.run(10 * time.Minute)
+	if got := h.payment().Status(); got.State != contract.Aborted || len(h.provider.requests) != 0 {
+		t.Errorf("after %d prompts, the collection is %+v", len(h.provider.requests), got)
+	}
+}
