@@ -16,17 +16,17 @@ VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null)
 LDFLAGS := -w -X github.com/payhub/payhub/hub/internal/cli.linkedVersion=$(VERSION)
 export CGO_ENABLED := 1
 C_FLAGS := $(filter-out -g,$(shell $(GO) env CGO_CFLAGS))
-# The system's RocksDB is linked, or the one below ROCKSDB_PREFIX. From version 8 on it needs the header in engine/storage/compat.
+# The system's RocksDB is linked, or the one below ROCKSDB_PREFIX. From version 8 on it needs the header in engine/internal/storage/compat.
 ifdef ROCKSDB_PREFIX
 export ROCKSDB_PREFIX
-export CGO_CFLAGS := -I$(CURDIR)/engine/storage/compat -I$(ROCKSDB_PREFIX)/include $(C_FLAGS)
+export CGO_CFLAGS := -I$(CURDIR)/engine/internal/storage/compat -I$(ROCKSDB_PREFIX)/include $(C_FLAGS)
 # A RocksDB that is built with jemalloc crashes unless the program links jemalloc too.
 JEMALLOC := $(if $(wildcard $(ROCKSDB_PREFIX)/lib/libjemalloc.so),-ljemalloc)
 export CGO_LDFLAGS := -L$(ROCKSDB_PREFIX)/lib -Wl,-rpath,$(ROCKSDB_PREFIX)/lib $(JEMALLOC) $(shell $(GO) env CGO_LDFLAGS)
 else
 # Each recipe evaluates these two anew, because setup may have installed RocksDB since make started.
 ROCKSDB_7 = $(shell $(CC) $(C_FLAGS) -E -include rocksdb/c.h -xc /dev/null 2>/dev/null | grep set_block_cache_compressed)
-export CGO_CFLAGS = $(if $(ROCKSDB_7),,-I$(CURDIR)/engine/storage/compat )$(C_FLAGS)
+export CGO_CFLAGS = $(if $(ROCKSDB_7),,-I$(CURDIR)/engine/internal/storage/compat )$(C_FLAGS)
 endif
 # Every build gets the same flags, also one that a test starts, because other flags compile everything again.
 # - Without paths in the objects, every checkout shares one build cache.
@@ -83,7 +83,7 @@ test-race: needs-test build ## the concurrent packages and a selection of whole-
 	@$(GATE)
 
 test-storage: ## the tests of the RocksDB store alone, to try another version with ROCKSDB_PREFIX
-	$(GO) test -short -count=1 ./engine/storage
+	$(GO) test -short -count=1 ./engine/internal/storage
 
 test-integration: needs-integration build ## real processes and servers: cluster, crash, upgrade, Kafka, PostgreSQL, clients, browser
 	@$(GATE)
@@ -160,7 +160,7 @@ client-types: ## generate the types of the client libraries from the OpenAPI fil
 	connectors/client/generate/run
 
 console: ## generate the API types of the console, and build it (needs Node.js 20.19)
-	cd hub/console/web && npm ci --no-audit --no-fund && npm run types && npm run build
+	cd hub/internal/operators/console/web && npm ci --no-audit --no-fund && npm run types && npm run build
 
 bench: setup ## benchmarks; each figure with its ratio to a baseline of the same run
 	@.ci/bench

@@ -18,7 +18,7 @@ import (
 	"github.com/payhub/payhub/engine/gatewaypb"
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/flows/flowstest"
+	"github.com/payhub/payhub/internal/testkit/flowstest"
 )
 
 // oracle is a real Zeebe whose clock moves when told to and whose records can be read.

@@ -13,12 +13,12 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/payhub/payhub/adapters/mojaloop/canonical"
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
 	"github.com/payhub/payhub/adapters/mojaloop/ilp"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/payment/railview"
+	"github.com/payhub/payhub/internal/platform/canonical"
 )
 
 // partsAtOnce bounds how many parts of one bulk are started or read at the same time.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
 	"github.com/payhub/payhub/adapters/mojaloop/ilp"
-	"github.com/payhub/payhub/adapters/mojaloop/internal/iso20022"
+	"github.com/payhub/payhub/adapters/mojaloop/iso20022"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 )

@@ -10,9 +10,9 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/internal/legacy"
-	"github.com/payhub/payhub/internal/legacy/current"
 	"github.com/payhub/payhub/internal/payment/railview"
+	"github.com/payhub/payhub/internal/phee/current"
+	"github.com/payhub/payhub/internal/phee/observer"
 )
 
 // legacyHandlers serves the jobs by which flows without legs send, receive and convert. The [Rail] does that for payments with legs.
@@ -40,7 +40,7 @@ func journalOf(variables any) *sdk.Journal {
 	if !ok {
 		return nil
 	}
-	terms := legacy.Terms{
+	terms := observer.Terms{
 		TransactionID: transfer.TransferID, PayeeTenant: s.Tenant, Incoming: true,
 		Amount: contract.Amount{Value: transfer.Amount.Amount, Currency: transfer.Amount.Currency},
 	}
@@ -69,7 +69,7 @@ func (s *Server) payerAmounts(ctx context.Context, quoteID string, terms fspiop.
 		HookFee        any             `json:"hookFee"` // was computed from the amount before the quote
 	}
 	_ = json.Unmarshal(view.Variables, &v) // a custom flow may have none of them
-	p, request := legacy.Of(view), readChannelRequest(v.ChannelRequest)
+	p, request := observer.Of(view), readChannelRequest(v.ChannelRequest)
 	asked, feesOnTop := p.Terms.Amount, request.AmountType == receive
 	if feesOnTop { // without a journal, the terms are variables, and the first response has changed the amount
 		asked = cmp.Or(request.Amount, asked)
@@ -117,5 +117,5 @@ func stateOf(view sdk.InstanceView) contract.State {
 	if p := railview.Of(view, railID); p != nil {
 		return p.Status.State
 	}
-	return legacy.Of(view).Status().State
+	return observer.Of(view).Status().State
 }

@@ -5,11 +5,11 @@ import (
 	"encoding/json"
 	"errors"
 
-	"github.com/payhub/payhub/adapters/mojaloop/canonical"
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
 	"github.com/payhub/payhub/adapters/mojaloop/ilp"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/platform/canonical"
 )
 
 // start is what a request of the scheme starts an instance with.

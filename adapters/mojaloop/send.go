@@ -17,7 +17,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
-	"github.com/payhub/payhub/adapters/mojaloop/internal/iso20022"
+	"github.com/payhub/payhub/adapters/mojaloop/iso20022"
 	"github.com/payhub/payhub/adapters/mojaloop/jws"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/connectors/sdk/trace"

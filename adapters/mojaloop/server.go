@@ -27,7 +27,7 @@ type Engine interface {
 	CreateOnce(ctx context.Context, once sdk.Once) (i sdk.Instance, created bool, err error)
 }
 
-// Inbox takes what flows may be waiting for; see package hub/inbox.
+// Inbox takes what flows may be waiting for; see package hub/internal/orders/inbox.
 type Inbox interface {
 	Receive(ctx context.Context, message contract.Inbound) (contract.Receipt, error)
 }

@@ -14,10 +14,10 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/payhub/payhub/connectors/gsma"
-	"github.com/payhub/payhub/connectors/gsma/gsmasim"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/sim/gsmasim"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

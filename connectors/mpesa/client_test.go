@@ -17,9 +17,9 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/payhub/payhub/connectors/mpesa"
-	"github.com/payhub/payhub/connectors/mpesa/mpesasim"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/sim/mpesasim"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

@@ -12,7 +12,7 @@ func (t *tree) addManual(dir string) {
 	// The manual refers to the OpenAPI files for the fields of each contract.
 	files := []string{
 		"README.md", "SECURITY.md",
-		"hub/internal/clients/v1/rest/openapi.yaml", "hub/inbox/openapi.yaml", "adapters/ams/http/openapi.yaml",
+		"hub/internal/clients/v1/rest/openapi.yaml", "hub/internal/orders/inbox/openapi.yaml", "adapters/ams/http/openapi.yaml",
 		"connectors/rail/http/openapi.yaml",
 	}
 	for _, file := range files {

@@ -57,7 +57,7 @@ func (r *release) sbom() ([]byte, error) {
 
 // consolePackages visits the npm packages that the embedded console is built from. The lock file does not tell bundled ones from tools.
 func consolePackages(visit func(name, version string)) error {
-	text, err := os.ReadFile("hub/console/web/package-lock.json")
+	text, err := os.ReadFile("hub/internal/operators/console/web/package-lock.json")
 	if err != nil {
 		return err
 	}

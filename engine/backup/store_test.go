@@ -9,7 +9,7 @@ import (
 	"github.com/johannesboyne/gofakes3/backend/s3mem"
 
 	"github.com/payhub/payhub/engine/backup"
-	"github.com/payhub/payhub/engine/backup/storetest"
+	"github.com/payhub/payhub/engine/internal/storetest"
 )
 
 // newS3 is a store in a server in this process.

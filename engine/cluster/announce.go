@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/payhub/payhub/engine/nodepb"
+	"github.com/payhub/payhub/engine/internal/nodepb"
 	"github.com/payhub/payhub/internal/platform/retry"
 )
 

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"sync"
 
-	"github.com/payhub/payhub/engine/nodepb"
+	"github.com/payhub/payhub/engine/internal/nodepb"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 )

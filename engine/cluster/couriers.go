@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/payhub/payhub/engine/delivery"
+	"github.com/payhub/payhub/engine/internal/delivery"
 	"github.com/payhub/payhub/engine/partition"
 	"github.com/payhub/payhub/engine/record"
 )

@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/payhub/payhub/engine/nodepb"
+	"github.com/payhub/payhub/engine/internal/nodepb"
 	"github.com/payhub/payhub/engine/record"
 	"google.golang.org/grpc/metadata"
 )

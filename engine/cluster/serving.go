@@ -9,7 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/payhub/payhub/engine/nodepb"
+	"github.com/payhub/payhub/engine/internal/nodepb"
 	"github.com/payhub/payhub/engine/partition"
 	"github.com/payhub/payhub/engine/record"
 	"google.golang.org/grpc/metadata"

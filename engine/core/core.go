@@ -5,10 +5,10 @@ package core
 
 import (
 	"github.com/payhub/payhub/engine/feel"
-	"github.com/payhub/payhub/engine/process"
+	"github.com/payhub/payhub/engine/internal/process"
+	"github.com/payhub/payhub/engine/internal/step"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/engine/state"
-	"github.com/payhub/payhub/engine/step"
 )
 
 // What a decision has to do with the world outside.

@@ -3,7 +3,7 @@ package core
 import (
 	"math"
 
-	"github.com/payhub/payhub/engine/process"
+	"github.com/payhub/payhub/engine/internal/process"
 	"github.com/payhub/payhub/engine/record"
 )
 

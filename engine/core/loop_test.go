@@ -7,9 +7,9 @@ import (
 	"testing"
 
 	"github.com/payhub/payhub/engine/core"
+	"github.com/payhub/payhub/engine/internal/storage"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/engine/state"
-	"github.com/payhub/payhub/engine/storage"
 	"github.com/payhub/payhub/internal/testkit"
 )
 

@@ -1,6 +1,6 @@
 package core
 
-import "github.com/payhub/payhub/engine/step"
+import "github.com/payhub/payhub/engine/internal/step"
 
 // RestoredElsewhere is the [Input.RestoredFrom] of a partition that has come to a restored node later.
 const RestoredElsewhere = -1

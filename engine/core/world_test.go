@@ -7,7 +7,7 @@ import (
 
 	"github.com/payhub/payhub/engine/core"
 	"github.com/payhub/payhub/engine/coretest"
-	"github.com/payhub/payhub/engine/delivery"
+	"github.com/payhub/payhub/engine/internal/delivery"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/engine/state"
 )

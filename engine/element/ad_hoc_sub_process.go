@@ -7,9 +7,9 @@ import (
 
 	"github.com/payhub/payhub/engine/bpmn"
 	"github.com/payhub/payhub/engine/feel"
+	"github.com/payhub/payhub/engine/internal/step"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/engine/state"
-	"github.com/payhub/payhub/engine/step"
 )
 
 // adHocSubProcess runs the elements that an expression, a job worker or a client chooses, each in an inner instance of its own.

@@ -6,8 +6,8 @@ import (
 
 	"github.com/payhub/payhub/engine/dmn"
 	"github.com/payhub/payhub/engine/feel"
+	"github.com/payhub/payhub/engine/internal/step"
 	"github.com/payhub/payhub/engine/record"
-	"github.com/payhub/payhub/engine/step"
 )
 
 // NoDecision says that no decision has this id.

@@ -9,9 +9,9 @@ package element
 
 import (
 	"github.com/payhub/payhub/engine/bpmn"
+	"github.com/payhub/payhub/engine/internal/step"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/engine/state"
-	"github.com/payhub/payhub/engine/step"
 )
 
 // behaviour is what an element does at its transitions. A returned failure becomes an incident,

@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/engine/bpmn"
+	"github.com/payhub/payhub/engine/internal/step"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/engine/state"
-	"github.com/payhub/payhub/engine/step"
 )
 
 // throwError throws an error from an element instance outwards. The failure says that no event catches it.

@@ -3,8 +3,8 @@ package element
 import (
 	"github.com/payhub/payhub/engine/bpmn"
 	"github.com/payhub/payhub/engine/feel"
+	"github.com/payhub/payhub/engine/internal/step"
 	"github.com/payhub/payhub/engine/record"
-	"github.com/payhub/payhub/engine/step"
 )
 
 // Trigger has an event hit an element instance that waits for it: the instance's own event

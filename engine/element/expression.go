@@ -5,9 +5,9 @@ import (
 	"strconv"
 
 	"github.com/payhub/payhub/engine/feel"
+	"github.com/payhub/payhub/engine/internal/step"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/engine/state"
-	"github.com/payhub/payhub/engine/step"
 )
 
 // variableScope lets an expression read the variables that an element instance sees.

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/engine/bpmn"
+	"github.com/payhub/payhub/engine/internal/step"
 	"github.com/payhub/payhub/engine/record"
-	"github.com/payhub/payhub/engine/step"
 )
 
 // noteSchedule gives the instance that a timer starts its due date, if one of its jobs needs that.

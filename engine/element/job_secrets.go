@@ -7,9 +7,9 @@ import (
 
 	"github.com/payhub/payhub/engine/bpmn"
 	"github.com/payhub/payhub/engine/feel"
+	"github.com/payhub/payhub/engine/internal/step"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/engine/state"
-	"github.com/payhub/payhub/engine/step"
 )
 
 // secretInputsHeader tells a worker which secret references in a job's variables were written by the model's author

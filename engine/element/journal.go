@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/payhub/payhub/engine/internal/step"
 	"github.com/payhub/payhub/engine/record"
-	"github.com/payhub/payhub/engine/step"
 )
 
 // withoutConstants drops the constants of the journal's owner from what is written to it. Workers and messages often send back every

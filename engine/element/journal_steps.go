@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/payhub/payhub/engine/internal/step"
 	"github.com/payhub/payhub/engine/record"
-	"github.com/payhub/payhub/engine/step"
 )
 
 // maxStepEntries is the length of a journal from which its owner gets no further step. Every step job carries the journal, and that of

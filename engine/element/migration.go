@@ -4,9 +4,9 @@ import (
 	"fmt"
 
 	"github.com/payhub/payhub/engine/bpmn"
+	"github.com/payhub/payhub/engine/internal/step"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/engine/state"
-	"github.com/payhub/payhub/engine/step"
 )
 
 // Rejection says why a command cannot be carried out.

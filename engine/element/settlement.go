@@ -3,8 +3,8 @@ package element
 import (
 	"strconv"
 
+	"github.com/payhub/payhub/engine/internal/step"
 	"github.com/payhub/payhub/engine/record"
-	"github.com/payhub/payhub/engine/step"
 )
 
 // settle is called right before a process instance ends. Unless the journal that the instance writes to is closed, it starts the

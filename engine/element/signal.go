@@ -2,9 +2,9 @@ package element
 
 import (
 	"github.com/payhub/payhub/engine/bpmn"
+	"github.com/payhub/payhub/engine/internal/step"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/engine/state"
-	"github.com/payhub/payhub/engine/step"
 )
 
 // openSignal subscribes an element instance, or the definition if instance is -1, to a signal.

@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"github.com/payhub/payhub/engine/bpmn"
+	"github.com/payhub/payhub/engine/internal/step"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/engine/state"
-	"github.com/payhub/payhub/engine/step"
 )
 
 // StartPlan starts a process instance at chosen elements. The scopes around them are activated without their input mappings

@@ -5,9 +5,9 @@ import (
 
 	"github.com/payhub/payhub/engine/bpmn"
 	"github.com/payhub/payhub/engine/feel"
+	"github.com/payhub/payhub/engine/internal/step"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/engine/state"
-	"github.com/payhub/payhub/engine/step"
 )
 
 // cycleFormat is the data format from which a timer can store its day of the month and its incident.

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/payhub/payhub/engine/bpmn"
+	"github.com/payhub/payhub/engine/internal/step"
 	"github.com/payhub/payhub/engine/record"
-	"github.com/payhub/payhub/engine/step"
 )
 
 // fixDistinct gives a new task its rule, if its element has the header distinct.

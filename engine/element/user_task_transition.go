@@ -6,9 +6,9 @@ import (
 	"strconv"
 
 	"github.com/payhub/payhub/engine/bpmn"
+	"github.com/payhub/payhub/engine/internal/step"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/engine/state"
-	"github.com/payhub/payhub/engine/step"
 )
 
 // transition is a change of a user task. It begins with one event, runs the task listeners, and ends as finished or denied.

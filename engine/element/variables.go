@@ -4,8 +4,8 @@ import (
 	"bytes"
 
 	"github.com/payhub/payhub/engine/bpmn"
+	"github.com/payhub/payhub/engine/internal/step"
 	"github.com/payhub/payhub/engine/record"
-	"github.com/payhub/payhub/engine/step"
 )
 
 // setLocal gives a scope of the instance variables of its own.

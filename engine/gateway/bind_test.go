@@ -9,7 +9,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/payhub/payhub/engine/enginepb"
-	"github.com/payhub/payhub/engine/gateway/gatewaytest"
+	"github.com/payhub/payhub/engine/internal/gatewaytest"
 	"github.com/payhub/payhub/engine/record"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"

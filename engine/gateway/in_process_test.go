@@ -12,8 +12,8 @@ import (
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/status"
 
-	"github.com/payhub/payhub/engine/gateway/gatewaytest"
 	"github.com/payhub/payhub/engine/gatewaypb"
+	"github.com/payhub/payhub/engine/internal/gatewaytest"
 	"github.com/payhub/payhub/engine/record"
 )
 

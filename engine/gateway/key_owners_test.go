@@ -8,7 +8,7 @@ import (
 	"google.golang.org/grpc/codes"
 
 	"github.com/payhub/payhub/engine/enginepb"
-	"github.com/payhub/payhub/engine/gateway/gatewaytest"
+	"github.com/payhub/payhub/engine/internal/gatewaytest"
 )
 
 func searchFor(key string, tenants ...string) *enginepb.LookupRequest {

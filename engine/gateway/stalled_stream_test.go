@@ -6,8 +6,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/payhub/payhub/engine/gateway/gatewaytest"
 	"github.com/payhub/payhub/engine/gatewaypb"
+	"github.com/payhub/payhub/engine/internal/gatewaytest"
 	"github.com/payhub/payhub/engine/record"
 	"google.golang.org/grpc"
 )

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
-	"github.com/payhub/payhub/engine/gateway/gatewaytest"
 	"github.com/payhub/payhub/engine/gatewaypb"
+	"github.com/payhub/payhub/engine/internal/gatewaytest"
 	"github.com/payhub/payhub/engine/record"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"

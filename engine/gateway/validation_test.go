@@ -7,8 +7,8 @@ import (
 	"testing/synctest"
 
 	"github.com/payhub/payhub/engine/enginepb"
-	"github.com/payhub/payhub/engine/gateway/gatewaytest"
 	"github.com/payhub/payhub/engine/gatewaypb"
+	"github.com/payhub/payhub/engine/internal/gatewaytest"
 	"github.com/payhub/payhub/engine/record"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"

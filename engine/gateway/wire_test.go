@@ -8,8 +8,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/payhub/payhub/engine/gateway/gatewaytest"
 	"github.com/payhub/payhub/engine/gatewaypb"
+	"github.com/payhub/payhub/engine/internal/gatewaytest"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/encoding/gzip"

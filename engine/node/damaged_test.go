@@ -11,10 +11,10 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/engine/cluster/placement"
+	"github.com/payhub/payhub/engine/internal/storage"
 	"github.com/payhub/payhub/engine/raftlog"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/engine/state"
-	"github.com/payhub/payhub/engine/storage"
 )
 
 // TestACopyThatWasFoundWrongComesBackAnew: a node whose rows are not those of the others, though every checksum on its disk is right, and

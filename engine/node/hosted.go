@@ -12,11 +12,11 @@ import (
 	"github.com/payhub/payhub/engine/core"
 	"github.com/payhub/payhub/engine/export"
 	"github.com/payhub/payhub/engine/internal/modelcache"
+	"github.com/payhub/payhub/engine/internal/storage"
 	"github.com/payhub/payhub/engine/partition"
 	"github.com/payhub/payhub/engine/raftlog"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/engine/state"
-	"github.com/payhub/payhub/engine/storage"
 )
 
 // Hosted is a partition's replica on this node, and what decides while it leads.

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/engine/core"
+	"github.com/payhub/payhub/engine/internal/steady"
 	"github.com/payhub/payhub/engine/record"
-	"github.com/payhub/payhub/engine/steady"
 	"github.com/payhub/payhub/internal/platform/gather"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/payhub/payhub/engine/storage"
+	"github.com/payhub/payhub/engine/internal/storage"
 )
 
 // slowVotes is a transport on which votes take a while, and everything else does not.

@@ -4,7 +4,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/payhub/payhub/engine/storage"
+	"github.com/payhub/payhub/engine/internal/storage"
 )
 
 // ErrStopped is the error of a node or replica that was closed.

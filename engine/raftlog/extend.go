@@ -13,9 +13,9 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/payhub/payhub/engine/dataformat"
+	"github.com/payhub/payhub/engine/internal/storage"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/engine/state"
-	"github.com/payhub/payhub/engine/storage"
 )
 
 // Extension turns the folder of a checkpoint into that of a later one, by applying the entries that followed it. It keeps them all for

@@ -7,7 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/payhub/payhub/engine/storage"
+	"github.com/payhub/payhub/engine/internal/storage"
 )
 
 // flushCounter counts snapshots, each of which flushes the state once.

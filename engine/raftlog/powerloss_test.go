@@ -14,10 +14,10 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/engine/core"
+	"github.com/payhub/payhub/engine/internal/storage"
 	"github.com/payhub/payhub/engine/partition"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/engine/state"
-	"github.com/payhub/payhub/engine/storage"
 	"github.com/payhub/payhub/internal/testkit"
 )
 

@@ -9,7 +9,7 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/payhub/payhub/engine/storage"
+	"github.com/payhub/payhub/engine/internal/storage"
 )
 
 // preparer makes the next segment ahead of time, so that a commit never waits for a file to be

@@ -11,9 +11,9 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/payhub/payhub/engine/internal/storage"
 	"github.com/payhub/payhub/engine/partition"
 	"github.com/payhub/payhub/engine/state"
-	"github.com/payhub/payhub/engine/storage"
 )
 
 // ReplicaConfig are the settings of one partition's replica; zero values take the defaults named

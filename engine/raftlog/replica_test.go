@@ -13,10 +13,10 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/payhub/payhub/engine/internal/storage"
 	"github.com/payhub/payhub/engine/partition"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/engine/state"
-	"github.com/payhub/payhub/engine/storage"
 	"github.com/payhub/payhub/internal/testkit"
 )
 

@@ -5,7 +5,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/payhub/payhub/engine/storage"
+	"github.com/payhub/payhub/engine/internal/storage"
 )
 
 // largeState is a state whose rows take some time to read.

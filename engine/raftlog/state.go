@@ -3,9 +3,9 @@ package raftlog
 import (
 	"sync"
 
+	"github.com/payhub/payhub/engine/internal/storage"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/engine/state"
-	"github.com/payhub/payhub/engine/storage"
 )
 
 // State keeps the rows of one partition: *storage.Store on disk, *storage.Memory for tests under a

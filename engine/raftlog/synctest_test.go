@@ -15,8 +15,8 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/payhub/payhub/engine/internal/storage"
 	"github.com/payhub/payhub/engine/partition"
-	"github.com/payhub/payhub/engine/storage"
 	"github.com/payhub/payhub/internal/testkit"
 )
 

@@ -17,8 +17,8 @@ import (
 	"github.com/payhub/payhub/exporter/audit"
 	"github.com/payhub/payhub/exporter/audit/verify"
 	"github.com/payhub/payhub/exporter/elasticsearch"
-	"github.com/payhub/payhub/exporter/exportertest"
 	"github.com/payhub/payhub/internal/testkit"
+	"github.com/payhub/payhub/internal/testkit/exportertest"
 	"github.com/payhub/payhub/test/opensearch"
 )
 

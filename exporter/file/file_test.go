@@ -12,8 +12,8 @@ import (
 
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/exporter/audit"
-	"github.com/payhub/payhub/exporter/exportertest"
 	"github.com/payhub/payhub/exporter/file"
+	"github.com/payhub/payhub/internal/testkit/exportertest"
 	"pgregory.net/rapid"
 )
 

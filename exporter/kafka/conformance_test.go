@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"github.com/payhub/payhub/exporter/audit"
-	"github.com/payhub/payhub/exporter/exportertest"
 	"github.com/payhub/payhub/exporter/kafka"
+	"github.com/payhub/payhub/internal/testkit/exportertest"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 

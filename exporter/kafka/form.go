@@ -5,8 +5,8 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/payhub/payhub/exporter/kafka/internal/typed"
 	"github.com/payhub/payhub/exporter/kafka/recordpb"
-	"github.com/payhub/payhub/exporter/kafka/typed"
 	"github.com/twmb/franz-go/pkg/sr"
 )
 

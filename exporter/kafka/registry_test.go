@@ -11,7 +11,7 @@ import (
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/exporter/audit"
 	"github.com/payhub/payhub/exporter/kafka"
-	"github.com/payhub/payhub/exporter/kafka/typed"
+	"github.com/payhub/payhub/exporter/kafka/internal/typed"
 	"github.com/twmb/avro"
 	"github.com/twmb/franz-go/pkg/sr"
 	"github.com/twmb/franz-go/pkg/sr/srfake"

@@ -2,7 +2,7 @@ package contract
 
 import "encoding/json"
 
-// The job types of callbacks to callers, served by hub/callback.
+// The job types of callbacks to callers, served by internal/callback.
 const (
 	JobCallbackCheck   = "hub.callback.check"   // CallbackQuestion → CallbackNews: has anything happened that the caller should hear? A read.
 	JobCallbackDeliver = "hub.callback.deliver" // CallbackDelivery → nothing: tell the caller, at least once.

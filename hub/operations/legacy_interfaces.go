@@ -10,9 +10,9 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/hub/internal/operators/action"
 	"github.com/payhub/payhub/hub/internal/operators/backoffice"
+	"github.com/payhub/payhub/hub/internal/orders/batch"
 	"github.com/payhub/payhub/hub/internal/orders/payroll"
 	"github.com/payhub/payhub/hub/internal/records/settings"
 )
@@ -32,7 +32,7 @@ type Engine interface {
 	ResolveIncident(ctx context.Context, incidentKey int64) error
 }
 
-// Refunds gives payments back; [github.com/payhub/payhub/hub/api.API] does.
+// Refunds gives payments back; [github.com/payhub/payhub/hub/internal/clients/api.API] does.
 type Refunds interface {
 	// Refund has the tenant that was paid give a payment back, once for each callerID, and returns the refund's transaction id. Without
 	// an amount it is all of the payment.
@@ -41,7 +41,7 @@ type Refunds interface {
 	RefundOf(ctx context.Context, tenant, original string) (string, contract.Status, error)
 }
 
-// Desk settles messages from outside that nobody waited for; [github.com/payhub/payhub/hub/inbox.Inbox] does.
+// Desk settles messages from outside that nobody waited for; [github.com/payhub/payhub/hub/internal/orders/inbox.Inbox] does.
 type Desk interface {
 	// Decide carries a decision out, once for each ActionID, and tells what came of it, and whether the message is settled by it;
 	// sdk.ErrNotFound if no message with this key waits for one.
@@ -54,7 +54,7 @@ type Migrator interface {
 	Migrate(ctx context.Context, instance, definition int64, elements map[string]string) error
 }
 
-// Drafter validates rows and stores them as a held batch; [github.com/payhub/payhub/hub/api.Batches] is one.
+// Drafter validates rows and stores them as a held batch; [github.com/payhub/payhub/hub/internal/clients/api.Batches] is one.
 type Drafter interface {
 	Draft(ctx context.Context, tenant string, order contract.BatchOrder, file []byte) (id string, warnings []string, err error)
 	HoldRetry(ctx context.Context, retry batch.Retry) (id string, created bool, err error)

@@ -4,8 +4,8 @@ import (
 	"errors"
 	"testing"
 
-	"github.com/payhub/payhub/adapters/ams/ledger/ledgertest"
 	"github.com/payhub/payhub/internal/testkit"
+	"github.com/payhub/payhub/internal/testkit/ledgertest"
 )
 
 func TestIndexesAreBuiltBesideWrites(t *testing.T) {

@@ -5,8 +5,8 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/payhub/payhub/adapters/ams/ledger/ledgertest"
 	"github.com/payhub/payhub/internal/testkit"
+	"github.com/payhub/payhub/internal/testkit/ledgertest"
 )
 
 // A key that was used before must not pass for a new one because it shared a query with new ones.

@@ -7,13 +7,13 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/internal/legacy"
+	"github.com/payhub/payhub/internal/phee/observer"
 )
 
 // applyJournal folds new entries into a payment's facts, and replaces what its variables say with what the journal says. Lists and
 // reconciliation then read the results that the status was derived from.
 func applyJournal(known map[string]json.RawMessage, entries []sdk.JournalEntry) {
-	end := slices.IndexFunc(entries, legacy.Ends)
+	end := slices.IndexFunc(entries, observer.Ends)
 	if end < 0 {
 		end = len(entries)
 	}
@@ -23,7 +23,7 @@ func applyJournal(known map[string]json.RawMessage, entries []sdk.JournalEntry) 
 	if folded == nil {
 		return
 	}
-	var p legacy.Payment
+	var p observer.Payment
 	readLenient(folded, &p)
 	p.Ended = p.Ended || end < len(entries)
 	steps := p.Steps()
@@ -58,10 +58,10 @@ func withFact(facts, name string, result contract.Result) string {
 
 // foldJournal applies new entries to the facts. After a gap in the entries, the payment is read from its variables.
 func foldJournal(known map[string]json.RawMessage, entries []sdk.JournalEntry) {
-	if len(entries) == 0 || known[factJournal] == nil && !legacy.Opens(entries[0]) {
+	if len(entries) == 0 || known[factJournal] == nil && !observer.Opens(entries[0]) {
 		return
 	}
-	var p legacy.Payment
+	var p observer.Payment
 	readLenient(known[factJournal], &p)
 	delete(known, factJournal)
 	delete(known, factStatus)
@@ -83,8 +83,8 @@ func foldJournal(known map[string]json.RawMessage, entries []sdk.JournalEntry) {
 // noteReferences adds the references among new entries to the facts.
 func noteReferences(known map[string]json.RawMessage, entries []sdk.JournalEntry) {
 	for _, e := range entries {
-		if strings.HasPrefix(e.Name, legacy.EntryReference) {
-			var p legacy.Payment
+		if strings.HasPrefix(e.Name, observer.EntryReference) {
+			var p observer.Payment
 			readLenient(known[factReferences], &p.References)
 			p.Apply(e)
 			known[factReferences], _ = json.Marshal(p.References) // strings only
@@ -103,7 +103,7 @@ func ownStatus(known []byte, ended bool) contract.Status {
 		return withoutJournal
 	}
 	if f.Status.State == "" {
-		return legacy.FromVariables(known, ended).Status()
+		return observer.FromVariables(known, ended).Status()
 	}
 	if ended { // the END entry may have been lost on its way through Kafka
 		return f.Status.Ended()
@@ -113,5 +113,5 @@ func ownStatus(known []byte, ended bool) contract.Status {
 
 // opensWithoutLegs reports whether the change has the first entry of a payment without legs.
 func (c *PaymentChange) opensWithoutLegs() bool {
-	return len(c.Journal) > 0 && legacy.Opens(c.Journal[0])
+	return len(c.Journal) > 0 && observer.Opens(c.Journal[0])
 }

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/internal/legacy"
+	"github.com/payhub/payhub/internal/phee/observer"
 )
 
 // Late is what has changed about a payment after its end.
@@ -209,5 +209,5 @@ func (t *transaction) since(key int64, given contract.Status) (now contract.Stat
 		message = `{"inbound":` + message + `}`
 	}
 	now, late.Reason = contract.AfterLate(given, []byte(message), []byte(settlement))
-	return now, late, max(newest, late.ChangedAt, released.ChangedAt), legacy.LateCharge([]byte(settlement))
+	return now, late, max(newest, late.ChangedAt, released.ChangedAt), observer.LateCharge([]byte(settlement))
 }

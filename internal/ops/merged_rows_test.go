@@ -3,8 +3,8 @@ package ops
 import (
 	"testing"
 
-	"github.com/payhub/payhub/adapters/ams/ledger/ledgertest"
 	"github.com/payhub/payhub/internal/testkit"
+	"github.com/payhub/payhub/internal/testkit/ledgertest"
 )
 
 // One upsert with both rows would fail, and its partition's exporter could never pass it.

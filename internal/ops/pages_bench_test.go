@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/adapters/ams/ledger/ledgertest"
+	"github.com/payhub/payhub/internal/testkit/ledgertest"
 )
 
 // millionPayments fills a store with 29 days of payments to blue. Every thousandth is from the tenant "rare", and the others are from

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/payhub/payhub/adapters/ams/ledger/ledgertest"
 	"github.com/payhub/payhub/internal/testkit"
+	"github.com/payhub/payhub/internal/testkit/ledgertest"
 )
 
 func TestParts(t *testing.T) { checkParts(t, openAt(t, filepath.Join(t.TempDir(), "operations.db"))) }

@@ -1,5 +1,5 @@
 // Package ops is the operations store: what happened, in a form to list and search. It is filled
-// from the engine's records by exporter/opsstore, some hundred milliseconds behind the log, and
+// from the engine's records by internal/ops/opsstore, some hundred milliseconds behind the log, and
 // read by the operations API, the engine's REST API and the console. It decides nothing: whether a
 // payment is done is read at the engine. It knows no HTTP.
 package ops

@@ -13,8 +13,8 @@ import (
 
 	"github.com/pressly/goose/v3"
 
-	"github.com/payhub/payhub/adapters/ams/ledger/ledgertest"
 	"github.com/payhub/payhub/internal/testkit"
+	"github.com/payhub/payhub/internal/testkit/ledgertest"
 )
 
 func TestEveryTableIsFilteredByTenantOrKnownToBeShared(t *testing.T) {

@@ -12,9 +12,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
+	"github.com/payhub/payhub/test/payments/dev"
 )
 
 // payroll returns the body of an operator's upload with one row.
@@ -50,7 +50,7 @@ func TestAClientCannotRedirectARowOfAnApprovedPayroll(t *testing.T) {
 			}
 			approve(first)
 			h.awaitBatch(first, `"failed":1`)
-			row := "POST /v1/payments/" + batch.PaymentKey("greenbank", first, 1).Key + "/cancel"
+			row := "POST /v1/payments/" + dev.RowPaymentID("greenbank", first, 1) + "/cancel"
 			got := h.as("green-client", row, "{}", "Platform-TenantId", "greenbank")
 			if isDenied := strings.Contains(got.body, "only an operator can cancel"); isDenied != (want == http.StatusConflict) {
 				t.Errorf("under %s, the cancellation of a row gets %s", fourEyes, got.body)

@@ -17,11 +17,11 @@ import (
 	"github.com/getkin/kin-openapi/openapi3"
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/payhub/payhub/adapters/ams/ledger/ledgertest"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/auth/authtest"
 	"github.com/payhub/payhub/internal/auth/guard"
 	"github.com/payhub/payhub/internal/testkit"
+	"github.com/payhub/payhub/internal/testkit/ledgertest"
 	"github.com/payhub/payhub/internal/testkit/pgcount"
 )
 

@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/adapters/ams/ledger/ledgertest"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
+	"github.com/payhub/payhub/internal/testkit/ledgertest"
 )
 
 // run runs a command with the token of a user, who is in the group of that name.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/payhub/payhub/hub/sim"
+	"github.com/payhub/payhub/internal/sim"
 )
 
 // httpBank is an idempotent adapter of the rail contract that pays and collects at once.

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams"
-	"github.com/payhub/payhub/adapters/ams/fineractdouble"
 	"github.com/payhub/payhub/adapters/ams/ledger"
+	"github.com/payhub/payhub/internal/sim/fineractdouble"
 )
 
 const (

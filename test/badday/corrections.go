@@ -4,7 +4,7 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/payhub/payhub/hub/sim"
+	"github.com/payhub/payhub/internal/sim"
 )
 
 // correctedPayroll sends a payroll with two bad rows, and later the whole file again with those corrected. An operator pays only the

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams"
-	"github.com/payhub/payhub/adapters/mojaloop/simhub"
-	"github.com/payhub/payhub/hub/sim"
+	"github.com/payhub/payhub/internal/sim"
 	"github.com/payhub/payhub/internal/sim/darajasim"
+	"github.com/payhub/payhub/internal/sim/simhub"
 )
 
 // trouble is an event as the judge knows it. It excuses delays and refusals of the payments at its place, and no others.

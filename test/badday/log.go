@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/payhub/payhub/hub/sim"
+	"github.com/payhub/payhub/internal/sim"
 )
 
 // period is a span of time.

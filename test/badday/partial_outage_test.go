@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/payhub/payhub/adapters/mojaloop/simhub"
-	"github.com/payhub/payhub/hub/sim"
+	"github.com/payhub/payhub/internal/sim"
+	"github.com/payhub/payhub/internal/sim/simhub"
 )
 
 // statusQueriesDown has one payout that needs M-PESA's status API, which is down. The later payouts count as bystanders.

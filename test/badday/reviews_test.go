@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams"
-	"github.com/payhub/payhub/hub/sim"
+	"github.com/payhub/payhub/internal/sim"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 

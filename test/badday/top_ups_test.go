@@ -4,8 +4,8 @@ import (
 	"net/http"
 	"strings"
 
-	"github.com/payhub/payhub/adapters/mojaloop/simhub"
-	"github.com/payhub/payhub/hub/sim"
+	"github.com/payhub/payhub/internal/sim"
+	"github.com/payhub/payhub/internal/sim/simhub"
 )
 
 // smallTopUps adds one wage at a time to a float that cannot be read, and then enough for all. The wages must have attempts left by then.

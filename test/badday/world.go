@@ -9,12 +9,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/adapters/ams/fineractdouble"
-	"github.com/payhub/payhub/adapters/mojaloop/simhub"
 	"github.com/payhub/payhub/flows/contract/money"
-	"github.com/payhub/payhub/hub/sim"
+	"github.com/payhub/payhub/internal/sim"
 	"github.com/payhub/payhub/internal/sim/darajasim"
+	"github.com/payhub/payhub/internal/sim/fineractdouble"
 	"github.com/payhub/payhub/internal/sim/mtnsim"
+	"github.com/payhub/payhub/internal/sim/simhub"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 )
 

@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/hub/signature"
+	"github.com/payhub/payhub/internal/platform/signature"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/test/payments/dev"
 )

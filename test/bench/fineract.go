@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams"
-	"github.com/payhub/payhub/adapters/ams/fineractdouble"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/sim/chaos/bank"
+	"github.com/payhub/payhub/internal/sim/fineractdouble"
 )
 
 // banks are the tenants of the payers and of the payees.

@@ -15,8 +15,8 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/payhub/payhub/adapters/ams/ledger/ledgertest"
 	"github.com/payhub/payhub/internal/sim/chaos/bank"
+	"github.com/payhub/payhub/internal/testkit/ledgertest"
 )
 
 const (

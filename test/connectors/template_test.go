@@ -7,10 +7,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/payhub/payhub/adapters/ams/jobs" //lint:ignore SA1019 Flows without legs need these jobs.
 	"github.com/payhub/payhub/connectors/http"
 	"github.com/payhub/payhub/connectors/notify"
 	"github.com/payhub/payhub/connectors/sdk/template"
+	"github.com/payhub/payhub/internal/phee/jobs" //lint:ignore SA1019 Flows without legs need these jobs.
 	"github.com/payhub/payhub/test/payments/dev"
 )
 

@@ -15,7 +15,7 @@ export function clerk() {
     const sources = ['codes', 'hooks', 'request', 'steps'].map(name => `flows/contract/${name}.go`)
       .concat('internal/payment/status.go', 'internal/payment/claim.go', 'internal/payment/restore.go', 'internal/ops/transfer_summary.go');
     const codes = [...sources.map(read).join().matchAll(/(?:\bCode|\bdoubt\w+) += "([A-Z_]+)"/g)].map(match => match[1]);
-    const texts = read('hub/console/web/src/texts/reasons.ts');
+    const texts = read('hub/internal/operators/console/web/src/texts/reasons.ts');
     assert.ok(codes.length > 40);
     assert.deepEqual(codes.filter(code => !texts.includes(`'reason.${code}'`)), []);
   });

@@ -5,7 +5,7 @@ package crash
 import (
 	"math/rand/v2"
 
-	"github.com/payhub/payhub/hub/sim"
+	"github.com/payhub/payhub/internal/sim"
 )
 
 // drawFaults makes account systems whose answers get lost, fail, come late and come twice.

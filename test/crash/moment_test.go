@@ -39,16 +39,16 @@ const (
 
 // phaseOf says which phase a function belongs to.
 var phaseOf = map[string]phase{
-	"engine/raftlog.(*Log).rotate":               segmentSwitch,
-	"engine/raftlog.(*preparer).make":            segmentMade,
-	"engine/raftlog.(*Log).prune":                logTruncation,
-	"engine/raftlog.(*PartitionLog).DeleteRange": logTruncation,
-	"engine/raftlog.stateSnapshot.Persist":       snapshot,
-	"linxGnu/grocksdb.(*DB).Flush":               memtableWrite,
-	"engine/storage.(*Store).flushLocked":        stateFlush,
-	"engine/raftlog.(*Log).writeGroup":           logCommit,
-	"adapters/ams/ledger.(*writer).commit":       ledgerCommit,
-	"internal/ops.(*Store).Apply":                storeWrite,
+	"engine/raftlog.(*Log).rotate":                 segmentSwitch,
+	"engine/raftlog.(*preparer).make":              segmentMade,
+	"engine/raftlog.(*Log).prune":                  logTruncation,
+	"engine/raftlog.(*PartitionLog).DeleteRange":   logTruncation,
+	"engine/raftlog.stateSnapshot.Persist":         snapshot,
+	"linxGnu/grocksdb.(*DB).Flush":                 memtableWrite,
+	"engine/internal/storage.(*Store).flushLocked": stateFlush,
+	"engine/raftlog.(*Log).writeGroup":             logCommit,
+	"adapters/ams/ledger.(*writer).commit":         ledgerCommit,
+	"internal/ops.(*Store).Apply":                  storeWrite,
 }
 
 // anatomy is the program's functions by address: what makes sense of a stopped process's stacks.

@@ -15,8 +15,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/hub/sim"
 	"github.com/payhub/payhub/internal/platform/freeport"
+	"github.com/payhub/payhub/internal/sim"
 	"github.com/payhub/payhub/internal/sim/chaos/bank"
 	"github.com/payhub/payhub/internal/sim/chaos/books"
 	"github.com/payhub/payhub/internal/sim/chaos/history"

@@ -23,7 +23,7 @@ var (
 		`internal/payment`, `test/(bench|clients|dist|docs|gate|histories|keycloak|node|production|years)`)
 	// slowUnderRace starts whole hubs or their stores, which the race detector slows about tenfold. `make test-race` runs a selection of
 	// scenarios through the same code, and `make torture` runs these packages with the race detector.
-	slowUnderRace = anyPackage(`adapters/ams/fineract`, `exporter/opsstore`, `internal/ops`,
+	slowUnderRace = anyPackage(`adapters/ams/fineract`, `internal/ops/opsstore`, `internal/ops`,
 		`hub/(api|operations|internal/(operators/backoffice|books/reconcile))`,
 		`hub/internal/(cli|execution/executor|authoring/scenario)`, `test/(badday|payments|shipped)`)
 	// processes starts real programs and servers.
@@ -37,7 +37,7 @@ var (
 // longest are started first, in this order, so that no core idles while a long package ends alone.
 var longest = []string{
 	"./test/rails", "./test/connectors", "./test/docs", "./test/keycloak", "./test/payments", "./test/badday", "./test/mojaloop",
-	"./engine/core", "./hub/internal/cli", "./exporter/elasticsearch", "./test/access", "./test/kafka", "./engine/sim",
+	"./engine/core", "./hub/internal/cli", "./exporter/elasticsearch", "./test/access", "./test/kafka", "./engine/internal/sim",
 	"./engine/raftlog", "./exporter/kafka", "./connectors/sdktest", "./test/production", "./test/dist", "./test/oracle",
 	"./hub/internal/execution/executor", "./test/histories", "./test/years",
 }

@@ -17,7 +17,7 @@ func TestVerdict(t *testing.T) {
 	}
 	panicked := append(pass[:1:1], event{Action: "output", Test: "TestB", Output: "panic: boom\n"}, event{Action: "fail"})
 	measured := append(pass[:1:1], event{Action: "output", Output: cpuLine + "1.50\n"}, event{Action: "pass", Elapsed: 2})
-	listed := append(pass[:1:1], event{Action: "skip", Package: "engine/sim", Test: "TestSeed"})
+	listed := append(pass[:1:1], event{Action: "skip", Package: "engine/internal/sim", Test: "TestSeed"})
 	for name, c := range map[string]struct {
 		events             []event
 		strict, haveShared bool
@@ -29,7 +29,7 @@ func TestVerdict(t *testing.T) {
 		"a panic":                    {panicked, false, true, false, "panic: boom"},
 		"an unlisted skip":           {skip("kcat is missing"), false, true, true, "p TestB: kcat is missing"},
 		"an unlisted skip in CI":     {skip("kcat is missing"), true, true, false, "p TestB: kcat is missing"},
-		"a listed skip in CI":        {listed, true, true, true, "engine/sim TestSeed"},
+		"a listed skip in CI":        {listed, true, true, true, "engine/internal/sim TestSeed"},
 		"a rule that does not apply": {skip("not applicable"), true, true, false, "p TestB: not applicable"},
 		"the slowest tests":          {[]event{{Action: "pass", Test: "TestA", Elapsed: 2}}, true, true, true, "tests:\n     2.0s  p TestA"},
 		"the CPU of a package":       {measured, true, true, true, "ok    p  2.0s, CPU 1.5s"},

@@ -25,8 +25,8 @@ var binaryScenarios = map[string][]string{
 		"TestAPaymentGoesThrough", "TestOneIDIsOnePayment", "TestAHundredAtOnce", "TestRefund", "TestRefusals",
 		"TestARefusedCreditReleasesTheHold", "TestOneOfConcurrentRefundsOfLegsIsAccepted", "TestTenantOnHTTPAdapter",
 	},
-	"./test/mojaloop": {"TestDevRunsASchemeOfItsOwn", "TestARefundOverTheSchemeWithLegs"},
-	"./test/inbox":    {"TestN1_WrongEngine", "TestN4_EarlyCallback"},
+	"./test/mojaloop":                       {"TestDevRunsASchemeOfItsOwn", "TestARefundOverTheSchemeWithLegs"},
+	"./hub/internal/orders/inbox/scenarios": {"TestN1_WrongEngine", "TestN4_EarlyCallback"},
 }
 
 // tortureSteps are the steps that follow from the sources, by the name of their part.
@@ -108,7 +108,7 @@ func (s tortureSteps) addSuites() {
 	s.add("long", "a month's closes", verboseTest+"-run='^TestAMonthEndsWithEachFloatAtItsProvidersBalance$' ./test/rails")
 	s.add("long", "loops of 100,000", verboseTest+"-run='^TestLargeLoopsComplete$' ./engine/core")
 	// Fuzzing instruments every dependency. On an empty cache, that build alone would outlast the share of the part fuzz.
-	s.add("long", "the build for fuzzing", "go test -c -vet=off -fuzz=. -o /dev/null ./hub/api")
+	s.add("long", "the build for fuzzing", "go test -c -vet=off -fuzz=. -o /dev/null ./hub/internal/clients/api")
 	s.add("long", "every sequence of four draws", verboseTest+"-run='^TestEverySequence' ./internal/payment/lineage -steps=4")
 	s.add("histories", "25 histories", verboseTest+"-run='^TestRandomHistories$' ./test/histories -histories=${HISTORIES:-25}")
 	s.add("histories", "25 histories with grants",

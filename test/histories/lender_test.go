@@ -12,8 +12,8 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/payhub/payhub/adapters/ams/fineractdouble"
 	exact "github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/sim/fineractdouble"
 )
 
 // With the option lender=fineract, greenbank has two loans at a simulated Fineract. They take no debit, so money comes back only by

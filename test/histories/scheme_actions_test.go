@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
-	"github.com/payhub/payhub/adapters/mojaloop/simhub"
+	"github.com/payhub/payhub/internal/sim/simhub"
 )
 
 // notices decides what becomes of the switch's next notice of an outcome.

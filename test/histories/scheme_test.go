@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
-	"github.com/payhub/payhub/adapters/mojaloop/simhub"
 	currency "github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/sim/simhub"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 )
 

@@ -9,8 +9,8 @@ import (
 
 	"github.com/payhub/payhub/exporter/audit"
 	"github.com/payhub/payhub/exporter/audit/verify"
-	"github.com/payhub/payhub/exporter/exportertest"
 	"github.com/payhub/payhub/exporter/kafka"
+	"github.com/payhub/payhub/internal/testkit/exportertest"
 )
 
 // TestConformance runs the sinks' kit on a real Kafka; faults are made in exporter/kafka and by the test of an outage.

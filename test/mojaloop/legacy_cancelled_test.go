@@ -7,10 +7,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/adapters/mojaloop/simhub"
 	"github.com/payhub/payhub/engine/enginepb"
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/sim/simhub"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )

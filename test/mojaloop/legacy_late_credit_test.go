@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/payhub/payhub/adapters/mojaloop/simhub"
+	"github.com/payhub/payhub/internal/sim/simhub"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )

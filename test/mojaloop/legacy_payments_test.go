@@ -10,9 +10,9 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/payhub/payhub/adapters/mojaloop/simhub"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/sim/simhub"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )

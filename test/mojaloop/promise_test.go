@@ -12,10 +12,10 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/payhub/payhub/adapters/ams"
-	"github.com/payhub/payhub/adapters/ams/amssim"
 	"github.com/payhub/payhub/adapters/ams/ledger"
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
 	"github.com/payhub/payhub/hub"
+	"github.com/payhub/payhub/internal/sim/amssim"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"

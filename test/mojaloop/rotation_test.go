@@ -13,9 +13,8 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/adapters/mojaloop/jws"
-	"github.com/payhub/payhub/adapters/mojaloop/simhub"
-	"github.com/payhub/payhub/hub/operations"
 	"github.com/payhub/payhub/internal/platform/atomicfile"
+	"github.com/payhub/payhub/internal/sim/simhub"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
@@ -152,9 +151,14 @@ func (c rotation) run(t *testing.T) {
 			t.Errorf("node %d does not have the new key", i)
 		}
 	}
-	var diagnosis operations.Diagnosis
+	type expiry struct {
+		Kind, Name           string
+		CreatedAt, ExpiresAt int64
+		Failing              bool
+	}
+	var diagnosis struct{ Expiries []expiry }
 	s.Ask(http.MethodGet, "/api/v1/doctor", "").JSON(t, &diagnosis)
-	want := operations.Expiry{
+	want := expiry{
 		Kind: "signingKey", Name: dev.PayerBank, CreatedAt: at.UnixMilli(), ExpiresAt: at.Add(24 * time.Hour).UnixMilli(),
 	}
 	if len(diagnosis.Expiries) != 1 || diagnosis.Expiries[0] != want {

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/adapters/mojaloop/simhub"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/sim/simhub"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )

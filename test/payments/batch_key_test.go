@@ -1,21 +1,16 @@
 package payments_test
 
 import (
-	"errors"
 	"net/http"
 	"os"
 	"path"
 	"path/filepath"
 	"slices"
-	"strings"
 	"sync"
 	"syscall"
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
@@ -114,51 +109,5 @@ func TestAReusedBatchKeySurvivesARestore(t *testing.T) {
 		expectBatch(t, p, paid, `"successful":1,`)
 		expectBatch(t, p, held, "HELD")
 		expectMoney(t, p, money(600))
-	})
-}
-
-// takeUnderFirstID submits a batch's rows as an earlier release does, which records no use of their key.
-func takeUnderFirstID(t *testing.T, p *dev.Process, key, rowsOf string) error {
-	t.Helper()
-	client, err := hubtest.Dial(p.Addresses.GRPC)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer client.Close()
-	var stored []contract.BatchRow
-	order, _, err := batch.Submitted(t.Context(), client, dev.PayerBank, path.Base(rowsOf))
-	if err == nil {
-		stored, err = batch.ReadRows(t.Context(), client, dev.PayerBank, order)
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	var rows batch.Rows
-	for _, row := range stored {
-		rows.Add(row)
-	}
-	order.ID, order.CorrelationID = batch.ID(dev.PayerBank, key), key
-	_, err = batch.Take(t.Context(), client, dev.PayerBank, order, &rows, batch.RequestHash(order))
-	return err
-}
-
-func TestAReusedBatchKeyOfAnEarlierRelease(t *testing.T) {
-	hubtest.Test(t, func(t *testing.T) {
-		p := dev.Start(t, "", briefBatches...)
-		if err := takeUnderFirstID(t, p, "wages", sendBatch(t, p, "model", payroll(100))); err != nil {
-			t.Fatal(err)
-		}
-		firstID := batch.ID(dev.PayerBank, "wages")
-		outliveBatch(t, p, "/batch/Summary/"+firstID)
-		second := sendBatch(t, p, "wages", payroll(100))
-		expectBatch(t, p, second, "HELD", `"possibleDuplicateOf":"`+firstID)
-		if err := takeUnderFirstID(t, p, "wages", second); !errors.Is(err, sdk.ErrKeyReused) {
-			t.Errorf("a repeat at a node that is not upgraded gives %v", err)
-		}
-		p = withoutStore(t, p)
-		if repeated := sendBatch(t, p, "wages", payroll(100)); repeated != second || strings.HasSuffix(second, firstID) {
-			t.Errorf("the key named %s, %s, and without the store %s", firstID, second, repeated)
-		}
-		expectMoney(t, p, money(200))
 	})
 }

@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/operations"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
@@ -82,7 +81,13 @@ func TestTwoOperatorsSignADayAndALaterPaymentIsAnAdjustment(t *testing.T) {
 		h.Process = dev.Start(t, h.Data, h.flags...)
 		h.pay("next", "1.00", "COMMITTED")
 		h.ExpectReconciled(dev.PayerBank, "")
-		var next operations.DayClose
+		var next struct {
+			Obstacle  string
+			Positions []struct {
+				Opening, Closing string
+				Adjustments      struct{ Amount string }
+			}
+		}
 		h.Ask(http.MethodGet, "/api/v1/day-closes/greenbank/"+time.Now().UTC().Format(time.DateOnly), "").JSON(t, &next)
 		if p := next.Positions[0]; p.Opening != "-10.00" || p.Adjustments.Amount != "-5.00" || p.Closing != "-16.00" || next.Obstacle != "" {
 			t.Errorf("the next day is %+v", next)

@@ -8,9 +8,9 @@ import (
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/fineract"
-	"github.com/payhub/payhub/adapters/ams/fineractdouble"
 	"github.com/payhub/payhub/adapters/ams/guard"
 	cash "github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/sim/fineractdouble"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )

@@ -7,9 +7,9 @@ import (
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/ledger"
-	"github.com/payhub/payhub/adapters/ams/ledger/ledgertest"
 	cash "github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/testkit"
+	"github.com/payhub/payhub/internal/testkit/ledgertest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 

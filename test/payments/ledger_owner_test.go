@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/payhub/payhub/adapters/ams/ledger/ledgertest"
 	"github.com/payhub/payhub/internal/testkit"
+	"github.com/payhub/payhub/internal/testkit/ledgertest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 

@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
@@ -21,7 +20,7 @@ func TestBatchTotalsFollowALateSuccessWithoutAnOperationsStore(t *testing.T) {
 		path := sendBatch(t, p, "wages-may", file)
 		awaitBatch(t, p, path, func(s batchSummary) bool { return s == batchSummary{"COMPLETED", 50, 49, 1, 0, 0, "12.25", "0.50"} })
 
-		id := batch.PaymentKey(dev.PayerBank, path[strings.LastIndex(path, "/")+1:], 50).Key
+		id := dev.RowPaymentID(dev.PayerBank, path[strings.LastIndex(path, "/")+1:], 50)
 		message := lateSuccess(t, p, id)
 		awaitBatch(t, p, path, func(s batchSummary) bool { return s == batchSummary{"COMPLETED", 50, 49, 0, 0, 1, "12.25", "0.00"} })
 
@@ -44,7 +43,7 @@ func TestARowWithoutLegsDoesNotStartAfterItHasSucceededLate(t *testing.T) {
 			"Content-Type: application/json", "Platform-TenantId: "+dev.PayerBank, "X-CorrelationID: corrected").JSON(t, &second)
 
 		idOf := func(path string) string { return path[strings.LastIndex(path, "/")+1:] }
-		lateSuccess(t, p, batch.PaymentKey(dev.PayerBank, idOf(first), 50).Key)
+		lateSuccess(t, p, dev.RowPaymentID(dev.PayerBank, idOf(first), 50))
 		time.Sleep(2 * time.Minute)
 		expectBatch(t, p, second.PollingPath, `"failed":1,`)
 		failed := p.Ask(http.MethodGet, "/api/v1/batches/"+idOf(second.PollingPath)+"/failed-rows", "", "Platform-TenantId: "+dev.PayerBank)

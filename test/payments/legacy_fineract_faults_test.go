@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/adapters/ams/fineractdouble"
+	"github.com/payhub/payhub/internal/sim/fineractdouble"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"

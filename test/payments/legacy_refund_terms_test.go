@@ -6,9 +6,9 @@ import (
 	"testing"
 
 	"github.com/payhub/payhub/adapters/ams"
-	"github.com/payhub/payhub/adapters/ams/fineractdouble"
 	"github.com/payhub/payhub/flows"
 	cash "github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/sim/fineractdouble"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"

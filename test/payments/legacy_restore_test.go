@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
@@ -94,7 +93,7 @@ func TestARecoveredBatchSkipsACancelledRowWithoutLegs(t *testing.T) {
 		d, h := startPausing(t, 0)
 		d.backUp(h.Process)
 		wages := sendBatch(t, h.Process, "wages", payroll(300, 1))
-		cancelAt(t, h.Process, "transfers/"+batch.PaymentKey(dev.PayerBank, path.Base(wages), 1).Key)
+		cancelAt(t, h.Process, "transfers/"+dev.RowPaymentID(dev.PayerBank, path.Base(wages), 1))
 
 		p := d.restore(h.Process, "--config", h.config)
 		d.recover(p, 1) // It lists the other row.

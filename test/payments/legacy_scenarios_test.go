@@ -15,7 +15,7 @@ import (
 	"github.com/payhub/payhub/engine/gatewaypb"
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/flows/flowstest"
+	"github.com/payhub/payhub/internal/testkit/flowstest"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )

@@ -13,11 +13,11 @@ import (
 
 	"github.com/payhub/payhub/adapters/ams"
 	adapter "github.com/payhub/payhub/adapters/mojaloop"
-	"github.com/payhub/payhub/adapters/mojaloop/simhub"
-	"github.com/payhub/payhub/connectors/phee"
-	"github.com/payhub/payhub/connectors/phee/mojaloop"
-	"github.com/payhub/payhub/connectors/phee/scheme"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/phee"
+	"github.com/payhub/payhub/internal/phee/mojaloop"
+	"github.com/payhub/payhub/internal/phee/scheme"
+	"github.com/payhub/payhub/internal/sim/simhub"
 	"github.com/payhub/payhub/internal/testkit"
 )
 

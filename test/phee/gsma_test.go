@@ -14,12 +14,12 @@ import (
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/connectors/gsma"
-	"github.com/payhub/payhub/connectors/gsma/gsmasim"
-	"github.com/payhub/payhub/connectors/phee"
-	pheegsma "github.com/payhub/payhub/connectors/phee/gsma"
-	"github.com/payhub/payhub/connectors/phee/shape"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/phee"
+	pheegsma "github.com/payhub/payhub/internal/phee/gsma"
+	"github.com/payhub/payhub/internal/phee/shape"
+	"github.com/payhub/payhub/internal/sim/gsmasim"
 	"github.com/payhub/payhub/internal/testkit"
 )
 

@@ -11,11 +11,11 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/connectors/mpesa"
-	"github.com/payhub/payhub/connectors/mpesa/mpesasim"
-	"github.com/payhub/payhub/connectors/phee"
-	pheempesa "github.com/payhub/payhub/connectors/phee/mpesa"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/phee"
+	pheempesa "github.com/payhub/payhub/internal/phee/mpesa"
+	"github.com/payhub/payhub/internal/sim/mpesasim"
 )
 
 // till is a stage with M-PESA and one customer, and a flow of the shape of the original's collections (which are archived and

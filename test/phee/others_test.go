@@ -5,10 +5,10 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams"
-	"github.com/payhub/payhub/connectors/phee"
-	"github.com/payhub/payhub/connectors/phee/mojaloop"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/phee"
+	"github.com/payhub/payhub/internal/phee/mojaloop"
 )
 
 // The other published flows whose jobs are all served, each to every end that its workers can bring it to. Where only mocks

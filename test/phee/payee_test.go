@@ -5,12 +5,12 @@ import (
 	"testing"
 
 	"github.com/payhub/payhub/adapters/ams"
-	"github.com/payhub/payhub/connectors/phee"
-	"github.com/payhub/payhub/connectors/phee/mojaloop"
-	"github.com/payhub/payhub/connectors/phee/shape"
-	"github.com/payhub/payhub/connectors/phee/switchsim"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/phee"
+	"github.com/payhub/payhub/internal/phee/mojaloop"
+	"github.com/payhub/payhub/internal/phee/shape"
+	"github.com/payhub/payhub/internal/sim/switchsim"
 	"github.com/payhub/payhub/internal/testkit"
 )
 

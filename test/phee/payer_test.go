@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams"
-	"github.com/payhub/payhub/connectors/phee"
-	"github.com/payhub/payhub/connectors/phee/shape"
-	"github.com/payhub/payhub/connectors/phee/switchsim"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/phee"
+	"github.com/payhub/payhub/internal/phee/shape"
+	"github.com/payhub/payhub/internal/sim/switchsim"
 	"github.com/payhub/payhub/internal/testkit"
 )
 

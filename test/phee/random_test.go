@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams"
-	"github.com/payhub/payhub/adapters/ams/amssim"
-	"github.com/payhub/payhub/connectors/phee/shape"
-	"github.com/payhub/payhub/connectors/phee/switchsim"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/phee/shape"
+	"github.com/payhub/payhub/internal/sim/amssim"
+	"github.com/payhub/payhub/internal/sim/switchsim"
 )
 
 var seeds = flag.Uint64("seeds", 3, "how many seeds TestRandomPayments… runs with")

@@ -17,11 +17,6 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/payhub/payhub/adapters/ams"
-	"github.com/payhub/payhub/adapters/ams/amssim"
-	"github.com/payhub/payhub/adapters/ams/ledger/ledgertest"
-	"github.com/payhub/payhub/connectors/phee"
-	"github.com/payhub/payhub/connectors/phee/mojaloop"
-	"github.com/payhub/payhub/connectors/phee/switchsim"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/connectors/sdktest"
 	"github.com/payhub/payhub/engine/cluster"
@@ -32,7 +27,12 @@ import (
 	"github.com/payhub/payhub/engine/state"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/phee"
+	"github.com/payhub/payhub/internal/phee/mojaloop"
+	"github.com/payhub/payhub/internal/sim/amssim"
+	"github.com/payhub/payhub/internal/sim/switchsim"
 	"github.com/payhub/payhub/internal/testkit"
+	"github.com/payhub/payhub/internal/testkit/ledgertest"
 )
 
 func TestMain(m *testing.M) {

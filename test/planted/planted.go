@@ -1,6 +1,6 @@
 // Package planted shows how well the simulator finds bugs: each patch in patches breaks one thing, and worlds of
-// engine/sim are run with it until one of them breaks a promise. Most patches are to the engine itself; those to
-// engine/sim are to what mirrors Raft, disks and the runtime of a partition there.
+// engine/internal/sim are run with it until one of them breaks a promise. Most patches are to the engine itself; those to
+// engine/internal/sim are to what mirrors Raft, disks and the runtime of a partition there.
 package planted
 
 import (
@@ -23,7 +23,7 @@ type Bug struct {
 	Name   string
 	// Broken says what is, in a sentence.
 	Broken string
-	// Breaks names the promises that are expected to break, by the rules of engine/sim/check.
+	// Breaks names the promises that are expected to break, by the rules of engine/internal/sim/check.
 	Breaks string
 	// Path is the patch's file; Files are those that it changes, from the root of the tree.
 	Path  string

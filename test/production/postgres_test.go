@@ -13,9 +13,9 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/payhub/payhub/adapters/ams/ledger/ledgertest"
 	"github.com/payhub/payhub/internal/platform/freeport"
 	"github.com/payhub/payhub/internal/testkit"
+	"github.com/payhub/payhub/internal/testkit/ledgertest"
 )
 
 const postgresPassword = "s3cret $canary"

@@ -8,7 +8,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 )
 
@@ -49,7 +48,8 @@ func TestAPreviewComparesALargePayrollWithTheFloat(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		_, rail := mpesaRail(t, 1000, "")
 		h := startKenya(t, 0, rail, "")
-		file := []byte(batch.Template)
+		file := []byte("request_id,payer_identifier_type,payer_identifier,payee_identifier_type,payee_identifier,payee_name," +
+			"payee_dfsp_id,bank_code,amount,currency,note\r\n")
 		for i := range 10_000 {
 			file = fmt.Appendf(file, "%d,msisdn,%s,msisdn,2547221%05d,,mpesa,,10,KES,\n", i, employer, i)
 		}

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
+	"github.com/payhub/payhub/test/payments/dev"
 )
 
 func (p isoPayroll) debit(row int, id, more string) string {
@@ -170,7 +170,7 @@ func TestNoRetryPaysARejectedWageThatIsStillDebited(t *testing.T) {
 		p.tenants = fmt.Sprintf(isoRail, bankAccount, "portal: true", "sunday")
 		p.v1Client, _ = v1Clients(startDev(t, "--hub.tenants", p.tenants))
 		id := p.approvePayroll("Ada,NL30MOCK0000000005,100.00\n")
-		p.id, p.payments = p.awaitSubmission("SEALED"), []string{batch.PaymentKey("greenbank", id, 1).Key}
+		p.id, p.payments = p.awaitSubmission("SEALED"), []string{dev.RowPaymentID("greenbank", id, 1)}
 		p.sentFile(p.id)
 		p.deliver(p.statusReport("PART", isoRejection(p.reference(0), "AC04")))
 		time.Sleep(5 * time.Second)

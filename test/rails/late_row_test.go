@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
@@ -42,7 +41,7 @@ func (h *hub) failWage() string {
 func (h *hub) succeedLate(id string) {
 	h.adapter.respond(done, `{"state":"done","providerReference":"LATE-1"}`)
 	h.callBack(h.awaitOrder().CallbackURL)
-	h.await(batch.PaymentKey("greenbank", id, 1).Key, "COMMITTED")
+	h.await(dev.RowPaymentID("greenbank", id, 1), "COMMITTED")
 }
 
 func TestARetryIsNotSentAfterItsRowHasSucceededLate(t *testing.T) {
@@ -84,7 +83,7 @@ func TestAnOldRetryIsFoundAlthoughItHasCorrectedThePayee(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		h := start(t, setup{args: []string{"--engine.idempotency.retention", "1m"}})
 		first := h.sendWage()
-		wage := batch.PaymentKey("greenbank", first, 1).Key
+		wage := dev.RowPaymentID("greenbank", first, 1)
 		h.expectAt("/batch/Summary/"+first, `"successful":1,`)
 		h.expectAt("/api/v1/transfers/"+wage, `"state":"COMMITTED"`)
 		h.reverseDeposit(wage, "WRONG-1", "10")

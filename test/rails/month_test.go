@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/flows/contract/money"
-	"github.com/payhub/payhub/hub/operations"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
@@ -170,7 +169,11 @@ func (o *backOffice) bookAndSign() {
 		}
 	}
 	testkit.Succeeds(o.t, "every difference is booked", func() error {
-		var day operations.DayClose
+		var day struct {
+			Obstacle            string
+			OpenBreaks          int
+			OpenItems, Warnings []any
+		}
 		response := o.Ask(http.MethodGet, "/api/v1/day-closes/greenbank/"+currentDay(), "")
 		response.JSON(o.t, &day)
 		if day.Obstacle != "" || day.OpenBreaks > 0 || len(day.OpenItems)+len(day.Warnings) > 0 {

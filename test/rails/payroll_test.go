@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/connectors/gsma"
-	"github.com/payhub/payhub/connectors/gsma/gsmasim"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/sim/gsmasim"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 )

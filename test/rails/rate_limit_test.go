@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/connectors/gsma/gsmasim"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/sim/darajasim"
+	"github.com/payhub/payhub/internal/sim/gsmasim"
 	"github.com/payhub/payhub/internal/sim/mtnsim"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 )

@@ -7,10 +7,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
+	"github.com/payhub/payhub/test/payments/dev"
 )
 
 // decidePending has an operator decide the payout of a payment while its provider is still working on it.
@@ -145,7 +145,7 @@ func TestARowWhoseRejectionIsNotConfirmedNeedsAnApprover(t *testing.T) {
 		h := start(t, setup{})
 		h.adapter.respond(pending, pending)
 		first := h.sendWage()
-		h.decidePending(batch.PaymentKey("greenbank", first, 1).Key, "rejected", "ABORTED")
+		h.decidePending(dev.RowPaymentID("greenbank", first, 1), "rejected", "ABORTED")
 		h.expectAt("/api/v1/batches/"+first+"/failed-rows", `"outcome":"unconfirmed"`)
 		h.adapter.respond(done, pending)
 		h.expectNoRetry(first, "{}", "a retry must name it")

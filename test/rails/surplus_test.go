@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
+	"github.com/payhub/payhub/test/payments/dev"
 )
 
 const paidLate = `{"state":"done","providerReference":"LATE1"}`
@@ -18,7 +18,7 @@ func TestAReturnedWageThatItsFirstRailPaysLateIsNotFreeToRetry(t *testing.T) {
 		second.respond(returned("BACK", "10"), none)
 		payroll := h.postBatch("/batchtransactions", "["+strings.Replace(h.wage(), `"payeeDfspId":"acme",`, "", 1)+"]")
 		h.expectAt("/api/v1/batches/"+payroll+"/failed-rows", `"outcome":"returned"`)
-		id := batch.PaymentKey("greenbank", payroll, 1).Key
+		id := dev.RowPaymentID("greenbank", payroll, 1)
 		h.reportReturn(paidLate)
 		h.expectAt("/api/v1/transfers/"+id, "once a correction")
 		expectText(t, h.run("transfer", "decide", id, "done", "--reason", "test"), "The payer has got back 10.00 USD")

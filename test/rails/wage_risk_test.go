@@ -6,10 +6,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/hub/batch"
+	"github.com/payhub/payhub/test/payments/dev"
 )
 
-func firstPayment(batchID string) string { return batch.PaymentKey("greenbank", batchID, 1).Key }
+func firstPayment(batchID string) string { return dev.RowPaymentID("greenbank", batchID, 1) }
 
 func TestAReturnedWageInSuspenseIsAssignedAndNotRefunded(t *testing.T) {
 	withHub(t, "its payer is frozen", withSuspense, func(h *hub) {

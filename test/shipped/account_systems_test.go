@@ -9,12 +9,12 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams"
-	"github.com/payhub/payhub/adapters/ams/jobs" //lint:ignore SA1019 Flows without legs need these jobs.
-	"github.com/payhub/payhub/adapters/ams/wire"
-	pheeams "github.com/payhub/payhub/connectors/phee/ams"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/connectors/sdktest"
 	"github.com/payhub/payhub/flows/contract"
+	pheeams "github.com/payhub/payhub/internal/phee/ams"
+	"github.com/payhub/payhub/internal/phee/jobs" //lint:ignore SA1019 Flows without legs need these jobs.
+	"github.com/payhub/payhub/internal/wire"
 )
 
 // asked is how the flow is told that nobody can say: it asks itself, with ams.status.

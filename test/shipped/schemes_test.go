@@ -11,11 +11,11 @@ import (
 	"github.com/payhub/payhub/adapters/mojaloop"
 	"github.com/payhub/payhub/connectors/gsma"
 	"github.com/payhub/payhub/connectors/mpesa"
-	pheegsma "github.com/payhub/payhub/connectors/phee/gsma"
-	pheempesa "github.com/payhub/payhub/connectors/phee/mpesa"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/connectors/sdktest"
 	"github.com/payhub/payhub/flows/contract"
+	pheegsma "github.com/payhub/payhub/internal/phee/gsma"
+	pheempesa "github.com/payhub/payhub/internal/phee/mpesa"
 )
 
 // schemes are the connectors that send money to other institutions.

@@ -13,7 +13,7 @@ type Allowance struct {
 // Allowed are the exceptions. The list may only shrink: an entry that is no longer needed fails
 // the test, and a new one needs maxAllowed to be raised, which a reviewer sees.
 var Allowed = []Allowance{
-	{"type-size", "hub/tenant.Tenant", "its released fields cannot be grouped, and callers set them by name"},
+	{"type-size", "hub/internal/config/tenant.Tenant", "its released fields cannot be grouped, and callers set them by name"},
 	{"type-size", "adapters/mojaloop.Options", "its 20 released fields cannot be grouped, and callers set them by name"},
 	{"type-size", "internal/ops.Transfer", "its released fields cannot be grouped, and callers read them by name"},
 	{"type-size", "engine/record.Job", "the members of Zeebe's record, which are exported flat"},

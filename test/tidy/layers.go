@@ -22,7 +22,7 @@ const platform = "internal/platform"
 
 // belowHub is what the hub is built on. Of the engine it has only the protocol and the records.
 var belowHub = []string{
-	"adapters", "connectors", "engine/enginepb", "engine/gatewaypb", "engine/record", "flows", "internal/legacy", "internal/payment",
+	"adapters", "connectors", "engine/enginepb", "engine/gatewaypb", "engine/record", "flows", "internal/phee/observer", "internal/payment",
 }
 
 // hubFolders are the folders of hub/internal, from the lowest to the highest.
@@ -32,7 +32,7 @@ var hubFolders = []string{
 
 // hubFolder returns the row of a folder of hub/internal. It may import the folders below it, and some further packages.
 func hubFolder(name string, further ...string) layer {
-	allows := slices.Concat(belowHub, []string{"hub/tenant", "internal/ops"}, further)
+	allows := slices.Concat(belowHub, []string{"hub/internal/config/tenant", "internal/ops"}, further)
 	for _, lower := range hubFolders[:slices.Index(hubFolders, name)] {
 		allows = append(allows, "hub/internal/"+lower)
 	}
@@ -41,7 +41,7 @@ func hubFolder(name string, further ...string) layer {
 
 // cliPackage returns the row of a package of the command line. It may import what is below the command line, and the named siblings.
 func cliPackage(name string, siblings ...string) layer {
-	row := hubFolder("cli", "engine", "exporter", "internal", "hub/api", "hub/batch", "hub/inbox", "hub/sim")
+	row := hubFolder("cli", "engine", "exporter", "internal", "hub/internal/clients/api", "hub/internal/orders/batch", "hub/internal/orders/inbox", "internal/sim")
 	for _, sibling := range siblings {
 		row.allows = append(row.allows, row.path+"/"+sibling)
 	}
@@ -57,43 +57,43 @@ var layers = []layer{
 	{"engine/feel", nil},
 	{"engine/gatewaypb", nil},
 	{"engine/enginepb", nil},
-	{"engine/nodepb", nil},
+	{"engine/internal/nodepb", nil},
 	{"engine/bpmn", []string{"engine/feel", "internal/platform/xmltext", "internal/platform/yamllimit"}},
 	{"engine/dmn", []string{"engine/feel", "internal/platform/xmltext"}},
 	{"engine/state", []string{"engine/record", "engine/bpmn", "engine/dmn"}},
-	{"engine/apply", []string{"engine/record", "engine/state", "engine/bpmn"}},
-	{"engine/step", []string{"engine/record", "engine/state", "engine/apply", "engine/bpmn", "engine/feel"}},
-	{"engine/element", []string{"engine/step", "engine/record", "engine/bpmn", "engine/feel", "engine/dmn", "engine/state"}},
-	{"engine/process", []string{"engine/element", "engine/step", "engine/record", "engine/bpmn", "engine/feel", "engine/dmn", "engine/state"}},
-	{"engine/core", []string{"engine/process", "engine/apply", "engine/step", "engine/state", "engine/record", "engine/feel"}},
+	{"engine/internal/apply", []string{"engine/record", "engine/state", "engine/bpmn"}},
+	{"engine/internal/step", []string{"engine/record", "engine/state", "engine/internal/apply", "engine/bpmn", "engine/feel"}},
+	{"engine/element", []string{"engine/internal/step", "engine/record", "engine/bpmn", "engine/feel", "engine/dmn", "engine/state"}},
+	{"engine/internal/process", []string{"engine/element", "engine/internal/step", "engine/record", "engine/bpmn", "engine/feel", "engine/dmn", "engine/state"}},
+	{"engine/core", []string{"engine/internal/process", "engine/internal/apply", "engine/internal/step", "engine/state", "engine/record", "engine/feel"}},
 	{"engine/coretest", []string{"engine"}},
-	{"engine/delivery", []string{"engine/record"}},
-	{"engine/steady", nil},
-	{"engine/sim", []string{
-		"engine/core", "engine/state", "engine/record", "engine/delivery", "engine/export", "engine/steady", "engine/cluster/placement",
+	{"engine/internal/delivery", []string{"engine/record"}},
+	{"engine/internal/steady", nil},
+	{"engine/internal/sim", []string{
+		"engine/core", "engine/state", "engine/record", "engine/internal/delivery", "engine/export", "engine/internal/steady", "engine/cluster/placement",
 		"engine/dataformat",
 	}},
-	{"engine/sim/check", []string{"engine/record"}},
-	{"engine/sim/workload", []string{"engine/record", "engine/sim/check", "flows", "flows/contract", "internal/payment"}},
+	{"engine/internal/sim/check", []string{"engine/record"}},
+	{"engine/internal/sim/workload", []string{"engine/record", "engine/internal/sim/check", "flows", "flows/contract", "internal/payment"}},
 	{"engine/export", []string{"engine/record", "internal/platform/retry"}},
 	{"engine/partition", []string{
-		"engine/core", "engine/export", "engine/record", "engine/state", "engine/steady", "internal/platform/gather",
+		"engine/core", "engine/export", "engine/record", "engine/state", "engine/internal/steady", "internal/platform/gather",
 	}},
 	{"engine/internal/modelcache", []string{"engine/bpmn"}},
 	{"engine/meter", []string{"engine/record"}},
-	{"engine/storage", []string{"engine/record", "engine/state"}},
+	{"engine/internal/storage", []string{"engine/record", "engine/state"}},
 	{"engine/raftlog", []string{
-		"engine/partition", "engine/storage", "engine/record", "engine/state", "engine/dataformat", "internal/platform/atomicfile",
+		"engine/partition", "engine/internal/storage", "engine/record", "engine/state", "engine/dataformat", "internal/platform/atomicfile",
 		"internal/platform/retry",
 	}},
 	{"engine/cluster/link", []string{"internal/platform/certificate", "internal/platform/network"}},
 	{"engine/cluster/gossip", []string{"internal/platform/atomicfile", "internal/platform/network"}},
 	{"engine/cluster/placement", []string{"engine/dataformat"}},
-	{"engine/cluster", []string{"engine/partition", "engine/record", "engine/delivery", "engine/nodepb", "internal/platform/retry"}},
+	{"engine/cluster", []string{"engine/partition", "engine/record", "engine/internal/delivery", "engine/internal/nodepb", "internal/platform/retry"}},
 	{"engine/backup", []string{"engine/raftlog", "engine/cluster/placement", "engine/dataformat", "internal/platform/network"}},
 	{"engine/node", []string{
-		"engine/backup", "engine/cluster", "engine/raftlog", "engine/storage", "engine/partition", "engine/export", "engine/core",
-		"engine/state", "engine/record", "engine/delivery", "engine/dataformat", "engine/nodepb", "engine/internal/modelcache",
+		"engine/backup", "engine/cluster", "engine/raftlog", "engine/internal/storage", "engine/partition", "engine/export", "engine/core",
+		"engine/state", "engine/record", "engine/internal/delivery", "engine/dataformat", "engine/internal/nodepb", "engine/internal/modelcache",
 		"internal/platform/atomicfile", "internal/platform/certificate", "internal/platform/periodic", "internal/platform/retry",
 	}},
 	{"engine/gateway/actuator", []string{"engine/backup", "engine/node", "engine/cluster/placement"}},
@@ -108,39 +108,39 @@ var layers = []layer{
 	{"internal/auth", []string{"engine/gateway", "engine/gatewaypb", "engine/enginepb", "flows/contract"}},
 	{"flows", nil},
 	{"flows/contract", nil},
-	{"flows/late", []string{"connectors/sdk", "flows/contract", "internal/legacy", "internal/payment/entry"}},
+	{"internal/phee/late", []string{"connectors/sdk", "flows/contract", "internal/phee/observer", "internal/payment/entry"}},
 	{"connectors", []string{"flows"}},
 	{"connectors/client", nil},
 	{"connectors/sdk", []string{"engine/gatewaypb", "engine/enginepb", "engine/feel"}},
 	{"connectors/sdktest", []string{"connectors/sdk", "engine/gatewaypb", "engine/enginepb"}},
-	{"connectors/rail", []string{"adapters/ams/wire", "connectors", "flows/contract"}},
+	{"connectors/rail", []string{"internal/wire", "connectors", "flows/contract"}},
 	{"connectors/rail/iso20022", []string{"connectors", "flows/contract", "internal/payment/rowmatch"}},
-	{"connectors/mpesa/mpesasim", []string{"internal/sim/darajasim"}},
-	{"connectors/phee", []string{"adapters", "connectors", "flows/contract", "internal/legacy"}},
+	{"internal/sim/mpesasim", []string{"internal/sim/darajasim"}},
+	{"internal/phee", []string{"adapters", "connectors", "flows/contract", "internal/phee/observer"}},
 	{"internal/payment/.", []string{"engine/record", "flows/contract"}}, // the pure model alone
 	{"internal/payment/lineage", []string{"flows/contract", "internal/payment/."}},
-	{"internal/payment", []string{"adapters/ams", "connectors/sdk", "engine/enginepb", "engine/record", "flows/contract", "internal/legacy"}},
+	{"internal/payment", []string{"adapters/ams", "connectors/sdk", "engine/enginepb", "engine/record", "flows/contract", "internal/phee/observer"}},
 	{"internal/payment/rowmatch", []string{"connectors/rail", "flows/contract"}},
-	{"internal/legacy", slices.Concat(belowHub, []string{"internal/ops", "hub/callback"})},
+	{"internal/phee/observer", slices.Concat(belowHub, []string{"internal/ops", "internal/callback"})},
 	{"internal/ops", belowHub},
-	{"adapters", []string{"connectors/rail", "connectors/sdk", "flows", "internal/legacy", "internal/payment"}},
+	{"adapters", []string{"connectors/rail", "connectors/sdk", "flows", "internal/phee/observer", "internal/payment"}},
 	{"exporter", []string{"engine/export", "engine/record", "flows/contract", "internal/payment"}},
-	{"exporter/opsstore", []string{"engine/export", "engine/record", "flows/contract", "hub/ops", "internal/payment"}},
+	{"internal/ops/opsstore", []string{"engine/export", "engine/record", "flows/contract", "hub/ops", "internal/payment"}},
 	{"hub", slices.Concat(belowHub, []string{"engine/gateway/rest", "exporter/audit", "internal/auth", "internal/ops"})},
 	hubFolder("config", "engine", "exporter", "internal/auth"),
 	hubFolder("records", "engine/bpmn", "engine/feel", "internal/auth"),
 	hubFolder("rules", "engine/feel"),
 	hubFolder("execution"),
-	hubFolder("orders", "hub/batch", "hub/callback", "internal/auth"),
+	hubFolder("orders", "hub/internal/orders/batch", "internal/callback", "internal/auth"),
 	{"hub/internal/orders/jsonbody", []string{"hub/internal/orders/intake"}},
 	hubFolder("books"),
-	hubFolder("clients", "hub/batch", "hub/callback", "hub/signature", "internal/auth"),
+	hubFolder("clients", "hub/internal/orders/batch", "internal/callback", "internal/platform/signature", "internal/auth"),
 	hubFolder("authoring", "engine"),
 	{"hub/internal/authoring/lint", []string{"connectors", "engine/bpmn", "engine/dmn", "flows", "hub/internal/authoring"}},
-	hubFolder("operators", "engine/gateway/rest", "exporter/audit", "hub/api", "hub/batch", "hub/callback", "hub/inbox", "internal/auth"),
+	hubFolder("operators", "engine/gateway/rest", "exporter/audit", "hub/internal/clients/api", "hub/internal/orders/batch", "internal/callback", "hub/internal/orders/inbox", "internal/auth"),
 	{"hub/internal/operators/action/migration", []string{"engine/bpmn", "engine/element", "engine/record", "internal/ops"}},
-	hubFolder("server", "engine", "exporter", "internal", "hub/api", "hub/batch", "hub/callback", "hub/console", "hub/inbox",
-		"hub/ops/enginequery", "hub/request", "hub/signature", "hub/sim"),
+	hubFolder("server", "engine", "exporter", "internal", "hub/internal/clients/api", "hub/internal/orders/batch", "internal/callback", "hub/internal/operators/console", "hub/internal/orders/inbox",
+		"hub/internal/operators/enginequery", "hub/internal/orders/request", "internal/platform/signature", "internal/sim"),
 	{"hub/internal/cli", []string{everything}},
 	cliPackage("kit", "actiontext"),
 	cliPackage("payments", "kit", "actiontext"),
@@ -148,7 +148,7 @@ var layers = []layer{
 	cliPackage("develop", "kit", "payments", "flowtest", "scaffold"),
 	cliPackage("nodes", "kit", "develop", "install"),
 	cliPackage("backups", "kit", "nodes"),
-	{"internal/sim", slices.Concat(belowHub, []string{"hub/sim"})},
+	{"internal/sim", slices.Concat(belowHub, []string{"internal/sim"})},
 	{"internal/testkit", []string{"connectors/sdk", "hub", "internal/ops"}},
 	{"cmd", []string{everything}},
 	{"examples", []string{"hub", "adapters", "connectors", "exporter", "flows"}},
@@ -205,7 +205,7 @@ func (l layer) permits(target string) bool {
 }
 
 // cgoHomes are the only packages that may call C: the state, RSA signatures, which can do without (docs/adr/0032), and one prctl.
-var cgoHomes = []string{"engine/storage", "internal/platform/libcrypto", "internal/platform/timerslack"}
+var cgoHomes = []string{"engine/internal/storage", "internal/platform/libcrypto", "internal/platform/timerslack"}
 
 // checkCgo refuses C elsewhere: everything but the state builds and runs without a compiler.
 func checkCgo(h *House) (found []Offence) {

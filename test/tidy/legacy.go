@@ -15,9 +15,9 @@ var (
 		"connectors/rail", "hub/internal/execution/executor", "internal/payment", "hub/internal/execution/places",
 	}
 	// legacyPackages serve only flows without legs.
-	legacyPackages = []string{"adapters/ams/jobs", "adapters/ams/reaper", "flows/late", "internal/legacy"}
+	legacyPackages = []string{"internal/phee/jobs", "internal/phee/reaper", "internal/phee/late", "internal/phee/observer"}
 	// inferringPackages also has the workers of Payment Hub EE. They are a supported feature, but none of its flows has legs.
-	inferringPackages = append([]string{"connectors/phee"}, legacyPackages...)
+	inferringPackages = append([]string{"internal/phee"}, legacyPackages...)
 )
 
 // checkLegacy keeps the mechanisms of released flows away from payments with legs. Unlike the house table, it follows imports to any depth.
@@ -73,7 +73,7 @@ var forwarding = []struct {
 	users             []string
 }{
 	{"hub/operations", "hub/internal/operators/backoffice", nil},
-	{"hub/ops", "internal/ops", []string{"exporter/opsstore", "hub/operations", "hub/ops/enginequery"}},
+	{"hub/ops", "internal/ops", []string{"internal/ops/opsstore", "hub/operations", "hub/internal/operators/enginequery"}},
 }
 
 // checkForwarding keeps those packages for outside programs, so that none of the hub's own code comes to depend on them again.

@@ -50,7 +50,7 @@ func (h *House) usedNamespaces() map[string]token.Pos {
 	t := tracer{sources: map[types.Object][]source{}, visited: map[types.Object]bool{}, found: map[string]token.Pos{}}
 	var fields []types.Object
 	for _, p := range h.Packages {
-		if within(p.Path, "test") || within(p.Path, "internal/sim") || within(p.Path, "engine/sim") {
+		if within(p.Path, "test") || within(p.Path, "internal/sim") || within(p.Path, "engine/internal/sim") {
 			continue
 		}
 		for _, f := range p.Files {

@@ -12,8 +12,8 @@ import (
 
 // purePackages must give the same result for the same input on every machine and at every time.
 var purePackages = []string{
-	"engine/record", "engine/feel", "engine/bpmn", "engine/dmn", "engine/state", "engine/apply",
-	"engine/step", "engine/element", "engine/process", "engine/core", "engine/delivery", "engine/steady",
+	"engine/record", "engine/feel", "engine/bpmn", "engine/dmn", "engine/state", "engine/internal/apply",
+	"engine/internal/step", "engine/element", "engine/internal/process", "engine/core", "engine/internal/delivery", "engine/internal/steady",
 	"engine/cluster/placement", "internal/platform/xmltext", "internal/platform/yamllimit",
 }
 

@@ -100,7 +100,7 @@ func TestDirectDependenciesAreExplained(t *testing.T) {
 
 func TestAllowListMayOnlyShrink(t *testing.T) {
 	house := &House{Root: "../.."}
-	found := Inspect(house, []Allowance{{Rule: "money", Name: "hub/api.Amount", Reason: "none"}})
+	found := Inspect(house, []Allowance{{Rule: "money", Name: "hub/internal/clients/api.Amount", Reason: "none"}})
 	if len(found) != 1 || found[0].Rule != "allow-list" {
 		t.Errorf("an allowance that allows nothing gives %v", found)
 	}

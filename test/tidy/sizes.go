@@ -106,7 +106,7 @@ func (h *House) written(p *Package, object types.Object) bool {
 	return false
 }
 
-// sizedType is a type that the size rule applies to. Its name has the package's path, as in hub/api.API.
+// sizedType is a type that the size rule applies to. Its name has the package's path, as in hub/internal/clients/api.API.
 type sizedType struct {
 	*types.Named
 	name string

@@ -10,8 +10,8 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/payhub/payhub/connectors/gsma/gsmasim"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/sim/gsmasim"
 )
 
 func TestControlsOfTheRelease(t *testing.T) {

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams"
-	"github.com/payhub/payhub/adapters/ams/fineractdouble"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/sim/fineractdouble"
 )
 
 // fineractHost is reached through the test's proxy, like railHost.

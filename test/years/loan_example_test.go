@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/adapters/ams/fineractdouble"
 	"github.com/payhub/payhub/flows/contract/money"
 	sample "github.com/payhub/payhub/internal/sim/amskit/bank"
+	"github.com/payhub/payhub/internal/sim/fineractdouble"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 )

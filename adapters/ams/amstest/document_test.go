@@ -10,10 +10,10 @@ import (
 	"testing"
 
 	"github.com/payhub/payhub/adapters/ams/amstest"
-	"github.com/payhub/payhub/adapters/ams/blnk/blnktest"
-	"github.com/payhub/payhub/adapters/ams/fineract/fineracttest"
-	"github.com/payhub/payhub/adapters/ams/ledger/ledgertest"
 	"github.com/payhub/payhub/internal/testkit"
+	"github.com/payhub/payhub/internal/testkit/blnktest"
+	"github.com/payhub/payhub/internal/testkit/fineracttest"
+	"github.com/payhub/payhub/internal/testkit/ledgertest"
 )
 
 var update = flag.Bool("update", false, "write CONFORMANCE.md")

@@ -4,8 +4,8 @@ import (
 	"context"
 
 	"github.com/payhub/payhub/adapters/ams"
-	"github.com/payhub/payhub/adapters/ams/ledger/ledgertest"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/testkit/ledgertest"
 )
 
 var doubles = []double{

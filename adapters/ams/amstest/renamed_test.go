@@ -5,8 +5,8 @@ import (
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/amstest"
-	"github.com/payhub/payhub/adapters/ams/ledger/ledgertest"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/testkit/ledgertest"
 )
 
 // elsewhere is a ledger in which everything has another name.

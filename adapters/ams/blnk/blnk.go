@@ -25,9 +25,9 @@ import (
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/guard"
-	"github.com/payhub/payhub/adapters/ams/wire"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/platform/retry"
+	"github.com/payhub/payhub/internal/wire"
 )
 
 // Options are how a Blnk is reached.

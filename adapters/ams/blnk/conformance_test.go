@@ -6,7 +6,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/payhub/payhub/adapters/ams/amstest"
-	"github.com/payhub/payhub/adapters/ams/blnk/blnktest"
+	"github.com/payhub/payhub/internal/testkit/blnktest"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

@@ -18,9 +18,9 @@ import (
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/amstest"
 	"github.com/payhub/payhub/adapters/ams/blnk"
-	"github.com/payhub/payhub/adapters/ams/blnkdouble"
 	"github.com/payhub/payhub/adapters/ams/guard"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/sim/blnkdouble"
 )
 
 // The same kit against a Blnk that is really there, when BLNK_URL names it (BLNK_KEY, its key). It makes identities and balances.

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams"
-	"github.com/payhub/payhub/adapters/ams/blnk/blnktest"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/testkit/blnktest"
 )
 
 func must[T any](t *testing.T, outcome ams.Outcome[T]) T {

@@ -11,9 +11,9 @@ import (
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/blnk"
-	"github.com/payhub/payhub/adapters/ams/blnk/blnktest"
 	"github.com/payhub/payhub/adapters/ams/guard"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/testkit/blnktest"
 )
 
 // withAlice is a simulated Blnk with one balance.

@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams"
-	"github.com/payhub/payhub/adapters/ams/wire"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/wire"
 )
 
 // idPrefix, followed by Fineract's id, names a savings account that has no external id. Only the savings API can post to it.

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams"
-	"github.com/payhub/payhub/adapters/ams/wire"
+	"github.com/payhub/payhub/internal/wire"
 )
 
 // Fineract lists transactions only by account. Its audit trail has the commands of all accounts, each with the time at which it was

@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams"
-	"github.com/payhub/payhub/adapters/ams/wire"
 	"github.com/payhub/payhub/internal/payment/admitted"
 	"github.com/payhub/payhub/internal/payment/amscall"
+	"github.com/payhub/payhub/internal/wire"
 )
 
 // The savings API has no transfer code, so only the idempotency key keeps a posting from being made twice, and the key never changes.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/fineract"
-	"github.com/payhub/payhub/adapters/ams/fineractdouble"
+	"github.com/payhub/payhub/internal/sim/fineractdouble"
 )
 
 // That a repeat is turned away says nothing about the command that still runs.

@@ -12,9 +12,9 @@ import (
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/guard"
-	"github.com/payhub/payhub/adapters/ams/wire"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/payment/admitted"
+	"github.com/payhub/payhub/internal/wire"
 )
 
 // actionReverse is the savings API's reversal of a transaction, as Fineract's permission names it.

@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"github.com/payhub/payhub/adapters/ams/fineract"
-	"github.com/payhub/payhub/adapters/ams/fineractdouble"
 	"github.com/payhub/payhub/adapters/ams/guard"
+	"github.com/payhub/payhub/internal/sim/fineractdouble"
 )
 
 // problems returns the findings of a check that are not OK, one to a line.

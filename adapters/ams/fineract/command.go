@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams"
-	"github.com/payhub/payhub/adapters/ams/wire"
 	"github.com/payhub/payhub/internal/payment/amscall"
+	"github.com/payhub/payhub/internal/wire"
 )
 
 const (

@@ -6,7 +6,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/payhub/payhub/adapters/ams/amstest"
-	"github.com/payhub/payhub/adapters/ams/fineract/fineracttest"
+	"github.com/payhub/payhub/internal/testkit/fineracttest"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

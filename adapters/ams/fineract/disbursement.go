@@ -11,8 +11,8 @@ import (
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/guard"
-	"github.com/payhub/payhub/adapters/ams/wire"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/wire"
 )
 
 // The ids of a charge that is due at the disbursement, and of one that a savings account pays.

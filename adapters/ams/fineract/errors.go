@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/adapters/ams"
-	"github.com/payhub/payhub/adapters/ams/wire"
+	"github.com/payhub/payhub/internal/wire"
 )
 
 // The codes that mean that the transfer code has been used. Versions of Fineract differ in which of the two comes for a second

@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"github.com/payhub/payhub/adapters/ams"
-	"github.com/payhub/payhub/adapters/ams/fineract/fineracttest"
-	"github.com/payhub/payhub/adapters/ams/fineractdouble"
+	"github.com/payhub/payhub/internal/sim/fineractdouble"
+	"github.com/payhub/payhub/internal/testkit/fineracttest"
 )
 
 // charging is a Fineract that takes 0.25 for a withdrawal, with alice's account.

@@ -43,10 +43,10 @@ import (
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/guard"
-	"github.com/payhub/payhub/adapters/ams/wire"
 	"github.com/payhub/payhub/internal/payment/admitted"
 	"github.com/payhub/payhub/internal/platform/fastjson"
 	"github.com/payhub/payhub/internal/platform/oauth"
+	"github.com/payhub/payhub/internal/wire"
 )
 
 // Options are how a Fineract is reached.

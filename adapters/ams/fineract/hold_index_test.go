@@ -12,8 +12,8 @@ import (
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/fineract"
-	"github.com/payhub/payhub/adapters/ams/fineractdouble"
 	"github.com/payhub/payhub/adapters/ams/guard"
+	"github.com/payhub/payhub/internal/sim/fineractdouble"
 )
 
 // countedIndex counts the requests for the index of holds.

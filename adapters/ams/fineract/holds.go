@@ -11,8 +11,8 @@ import (
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/guard"
-	"github.com/payhub/payhub/adapters/ams/wire"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/wire"
 )
 
 // holdSearch is one run of HeldBefore.

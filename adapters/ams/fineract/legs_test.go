@@ -10,9 +10,9 @@ import (
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/fineract"
-	"github.com/payhub/payhub/adapters/ams/fineractdouble"
 	"github.com/payhub/payhub/adapters/ams/guard"
 	"github.com/payhub/payhub/internal/payment/admitted"
+	"github.com/payhub/payhub/internal/sim/fineractdouble"
 )
 
 // The simulator's payment types, and the ledger accounts that they are mapped to.

@@ -20,10 +20,10 @@ import (
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/amstest"
 	"github.com/payhub/payhub/adapters/ams/fineract"
-	"github.com/payhub/payhub/adapters/ams/fineract/fineracttest"
-	"github.com/payhub/payhub/adapters/ams/fineractdouble"
 	"github.com/payhub/payhub/adapters/ams/guard"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/sim/fineractdouble"
+	"github.com/payhub/payhub/internal/testkit/fineracttest"
 )
 
 // The same kit against a Fineract that is really there, when FINERACT_URL names its API (…/fineract-provider/api/v1). It needs

@@ -9,8 +9,8 @@ import (
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/guard"
-	"github.com/payhub/payhub/adapters/ams/wire"
 	"github.com/payhub/payhub/internal/payment/amscall"
+	"github.com/payhub/payhub/internal/wire"
 )
 
 // takesBack reports whether a move reverses the repayment of another payment. Its payment passes the money on, so a reversal by staff or

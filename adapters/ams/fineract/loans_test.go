@@ -11,10 +11,10 @@ import (
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/fineract"
-	"github.com/payhub/payhub/adapters/ams/fineract/fineracttest"
-	"github.com/payhub/payhub/adapters/ams/fineractdouble"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/payment/amscall"
+	"github.com/payhub/payhub/internal/sim/fineractdouble"
+	"github.com/payhub/payhub/internal/testkit/fineracttest"
 )
 
 // bobsLoan has the same number as Alice's savings account.

@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams"
-	"github.com/payhub/payhub/adapters/ams/wire"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/wire"
 )
 
 // Postings implements ams.PostingLister. The audit trail says which accounts to read and when each posting was made, and the books say

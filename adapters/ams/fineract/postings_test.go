@@ -10,7 +10,7 @@ import (
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/fineract"
-	"github.com/payhub/payhub/adapters/ams/fineractdouble"
+	"github.com/payhub/payhub/internal/sim/fineractdouble"
 )
 
 // expectPostings expects the postings of a day, each as "reference operation account cents", in any order.

@@ -13,8 +13,8 @@ import (
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/fineract"
-	"github.com/payhub/payhub/adapters/ams/fineract/fineracttest"
-	"github.com/payhub/payhub/adapters/ams/fineractdouble"
+	"github.com/payhub/payhub/internal/sim/fineractdouble"
+	"github.com/payhub/payhub/internal/testkit/fineracttest"
 )
 
 var mifos = fineractdouble.Options{User: "mifos", Password: "password"}

@@ -13,7 +13,7 @@ import (
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/fineract"
-	"github.com/payhub/payhub/adapters/ams/fineractdouble"
+	"github.com/payhub/payhub/internal/sim/fineractdouble"
 )
 
 // A dead key responds so slowly that the deadline of an attempt passes during the first 425.

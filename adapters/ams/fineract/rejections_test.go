@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/payhub/payhub/adapters/ams"
-	"github.com/payhub/payhub/adapters/ams/fineractdouble"
+	"github.com/payhub/payhub/internal/sim/fineractdouble"
 )
 
 func credit(t *testing.T, system ams.System) ams.Outcome[ams.Receipt] {

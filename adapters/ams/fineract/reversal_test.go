@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/payhub/payhub/adapters/ams"
-	"github.com/payhub/payhub/adapters/ams/fineractdouble"
+	"github.com/payhub/payhub/internal/sim/fineractdouble"
 )
 
 // expectBalance expects what alice has, and what of it is held.

@@ -9,9 +9,9 @@ import (
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/guard"
-	"github.com/payhub/payhub/adapters/ams/wire"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/payment/admitted"
+	"github.com/payhub/payhub/internal/wire"
 )
 
 // This file makes the moves of a route that has a payment type. The interoperation API cannot be given one.

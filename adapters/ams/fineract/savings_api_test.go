@@ -15,9 +15,9 @@ import (
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/amstest"
 	"github.com/payhub/payhub/adapters/ams/fineract"
-	"github.com/payhub/payhub/adapters/ams/fineractdouble"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/payment/admitted"
+	"github.com/payhub/payhub/internal/sim/fineractdouble"
 )
 
 const feeIncome ams.Account = "gl:7"

@@ -14,9 +14,9 @@ import (
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/guard"
-	"github.com/payhub/payhub/adapters/ams/wire"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/platform/plaintext"
+	"github.com/payhub/payhub/internal/wire"
 )
 
 // The actions and roles of transfers.

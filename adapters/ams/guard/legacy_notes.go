@@ -9,7 +9,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/internal/legacy"
+	"github.com/payhub/payhub/internal/phee/observer"
 )
 
 // Engine is what notes need of the engine; *sdk.Client is one.
@@ -74,7 +74,7 @@ func (n engineNotes) Read(ctx context.Context, name string) ([]byte, error) {
 		return nil, err
 	}
 	if len(view.Journal) > 0 { // the name is bound to a payment, and the note is the key of its hold
-		return []byte(contract.Key(legacy.Of(view).Terms.TransactionID, contract.OpHold)), nil
+		return []byte(contract.Key(observer.Of(view).Terms.TransactionID, contract.OpHold)), nil
 	}
 	var kept note
 	if err := json.Unmarshal(view.Variables, &kept); err != nil {

@@ -12,9 +12,9 @@ import (
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/amstest"
-	"github.com/payhub/payhub/adapters/ams/blnk/blnktest"
-	"github.com/payhub/payhub/adapters/ams/fineract/fineracttest"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/testkit/blnktest"
+	"github.com/payhub/payhub/internal/testkit/fineracttest"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

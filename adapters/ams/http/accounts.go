@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams"
-	"github.com/payhub/payhub/adapters/ams/wire"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/wire"
 )
 
 // account is the contract's Account.

@@ -24,9 +24,9 @@ import (
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/guard"
-	"github.com/payhub/payhub/adapters/ams/wire"
 	"github.com/payhub/payhub/internal/payment/admitted"
 	"github.com/payhub/payhub/internal/platform/oauth"
+	"github.com/payhub/payhub/internal/wire"
 )
 
 // OpenAPI is the contract as an OpenAPI 3 document in YAML.

@@ -10,8 +10,8 @@ import (
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/ledger"
-	"github.com/payhub/payhub/adapters/ams/ledger/ledgertest"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/testkit/ledgertest"
 )
 
 // Each row damages true books in one way behind the ledger's back; the check must name what is wrong.

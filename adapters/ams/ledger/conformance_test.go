@@ -6,7 +6,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/payhub/payhub/adapters/ams/amstest"
-	"github.com/payhub/payhub/adapters/ams/ledger/ledgertest"
+	"github.com/payhub/payhub/internal/testkit/ledgertest"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

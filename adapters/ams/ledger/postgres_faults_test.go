@@ -16,9 +16,9 @@ import (
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/ledger"
-	"github.com/payhub/payhub/adapters/ams/ledger/ledgertest"
 	"github.com/payhub/payhub/internal/payment/amscall"
 	"github.com/payhub/payhub/internal/testkit"
+	"github.com/payhub/payhub/internal/testkit/ledgertest"
 )
 
 func must(t *testing.T, err error) {

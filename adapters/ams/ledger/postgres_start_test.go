@@ -9,9 +9,9 @@ import (
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/ledger"
-	"github.com/payhub/payhub/adapters/ams/ledger/ledgertest"
 	"github.com/payhub/payhub/internal/platform/pglock"
 	"github.com/payhub/payhub/internal/testkit"
+	"github.com/payhub/payhub/internal/testkit/ledgertest"
 )
 
 func TestBooksOpenWhilePostgreSQLIsDown(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/payhub/payhub/adapters/mojaloop/canonical"
+	"github.com/payhub/payhub/internal/platform/canonical"
 )
 
 const (

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"net/http"
 
-	"github.com/payhub/payhub/adapters/mojaloop/canonical"
+	"github.com/payhub/payhub/internal/platform/canonical"
 )
 
 // Error is what is wrong with a message, as the API says it: a code of §7.6 and a description for people. It is answered at once

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/payhub/payhub/adapters/mojaloop/canonical"
+	"github.com/payhub/payhub/internal/platform/canonical"
 	"github.com/payhub/payhub/internal/platform/jsonlimit"
 )
 

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/payhub/payhub/adapters/mojaloop/canonical"
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
+	"github.com/payhub/payhub/internal/platform/canonical"
 )
 
 // Transaction is what a packet describes: a JSON document, and the facts of it that the packet itself carries. Documents are those of

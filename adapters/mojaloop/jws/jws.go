@@ -22,8 +22,8 @@ import (
 	"github.com/go-jose/go-jose/v4"
 	"github.com/go-jose/go-jose/v4/cryptosigner"
 
-	"github.com/payhub/payhub/adapters/mojaloop/canonical"
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
+	"github.com/payhub/payhub/internal/platform/canonical"
 )
 
 // minRSABits is the smallest key that the API allows (PKI best practices).

@@ -15,8 +15,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/payhub/payhub/adapters/mojaloop/canonical"
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
+	"github.com/payhub/payhub/internal/platform/canonical"
 	"github.com/payhub/payhub/internal/platform/libcrypto"
 )
 

@@ -17,7 +17,6 @@ import (
 	"github.com/google/uuid"
 	"golang.org/x/oauth2/clientcredentials"
 
-	"github.com/payhub/payhub/adapters/ams/wire"
 	api "github.com/payhub/payhub/connectors/gsma"
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/connectors/sdk"
@@ -26,6 +25,7 @@ import (
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/platform/oauth"
 	"github.com/payhub/payhub/internal/platform/providertext"
+	"github.com/payhub/payhub/internal/wire"
 )
 
 // Settings are the keys of a rail of the kind gsma.

@@ -7,10 +7,10 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/payhub/payhub/adapters/ams/wire"
 	api "github.com/payhub/payhub/connectors/gsma"
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/connectors/sdk/limit"
+	"github.com/payhub/payhub/internal/wire"
 )
 
 // Statement implements rail.StatementReader.

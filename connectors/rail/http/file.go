@@ -11,8 +11,8 @@ import (
 	"regexp"
 	"time"
 
-	"github.com/payhub/payhub/adapters/ams/wire"
 	"github.com/payhub/payhub/connectors/rail"
+	"github.com/payhub/payhub/internal/wire"
 )
 
 // file is the contract's File.

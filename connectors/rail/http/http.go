@@ -21,7 +21,6 @@ import (
 
 	"golang.org/x/oauth2/clientcredentials"
 
-	"github.com/payhub/payhub/adapters/ams/wire"
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/connectors/sdk/limit"
 	"github.com/payhub/payhub/flows/contract"
@@ -29,6 +28,7 @@ import (
 	"github.com/payhub/payhub/internal/platform/cached"
 	"github.com/payhub/payhub/internal/platform/oauth"
 	"github.com/payhub/payhub/internal/platform/providertext"
+	"github.com/payhub/payhub/internal/wire"
 )
 
 // OpenAPI is the contract as an OpenAPI 3 document in YAML.

@@ -9,11 +9,11 @@ import (
 	"net/url"
 	"time"
 
-	"github.com/payhub/payhub/adapters/ams/wire"
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/connectors/rail/internal/scalar"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/platform/retry"
+	"github.com/payhub/payhub/internal/wire"
 )
 
 // statementPage is the contract's Statement.

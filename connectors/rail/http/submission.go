@@ -9,9 +9,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/payhub/payhub/adapters/ams/wire"
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/wire"
 )
 
 // submissionRules is the contract's SubmissionRules.

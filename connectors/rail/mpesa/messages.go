@@ -8,12 +8,12 @@ import (
 	"fmt"
 	"regexp"
 
-	"github.com/payhub/payhub/adapters/ams/wire"
 	daraja "github.com/payhub/payhub/connectors/mpesa"
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/connectors/rail/internal/scalar"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/platform/providertext"
+	"github.com/payhub/payhub/internal/wire"
 )
 
 // acknowledgement is the response to a request whose result follows in a callback.

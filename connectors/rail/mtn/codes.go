@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"net/http"
 
-	"github.com/payhub/payhub/adapters/ams/wire"
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/connectors/rail/internal/scalar"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/platform/providertext"
+	"github.com/payhub/payhub/internal/wire"
 )
 
 type meaning struct {

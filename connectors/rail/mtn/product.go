@@ -13,13 +13,13 @@ import (
 
 	"golang.org/x/oauth2"
 
-	"github.com/payhub/payhub/adapters/ams/wire"
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/connectors/rail/internal/scalar"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/connectors/sdk/limit"
 	"github.com/payhub/payhub/internal/platform/oauth"
 	"github.com/payhub/payhub/internal/platform/providertext"
+	"github.com/payhub/payhub/internal/wire"
 )
 
 // product is the collection API or the disbursement API. Each has its own credentials and token.

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/payhub/payhub/engine/gateway/gatewaytest"
+	"github.com/payhub/payhub/engine/internal/gatewaytest"
 	"github.com/payhub/payhub/engine/record"
 )
 

@@ -4,7 +4,7 @@ import (
 	"context"
 	"testing"
 
-	"github.com/payhub/payhub/engine/gateway/gatewaytest"
+	"github.com/payhub/payhub/engine/internal/gatewaytest"
 	"github.com/payhub/payhub/engine/record"
 )
 

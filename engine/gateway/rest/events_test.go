@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/payhub/payhub/engine/gateway"
-	"github.com/payhub/payhub/engine/gateway/gatewaytest"
+	"github.com/payhub/payhub/engine/internal/gatewaytest"
 	"github.com/payhub/payhub/engine/record"
 )
 

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/payhub/payhub/engine/cluster"
-	"github.com/payhub/payhub/engine/gateway/gatewaytest"
+	"github.com/payhub/payhub/engine/internal/gatewaytest"
 	"github.com/payhub/payhub/engine/record"
 )
 

@@ -13,7 +13,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/payhub/payhub/engine/cluster"
 	"github.com/payhub/payhub/engine/gateway"
-	"github.com/payhub/payhub/engine/gateway/gatewaytest"
+	"github.com/payhub/payhub/engine/internal/gatewaytest"
 	"github.com/payhub/payhub/engine/record"
 )
 

@@ -12,7 +12,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/payhub/payhub/engine/gateway"
-	"github.com/payhub/payhub/engine/gateway/gatewaytest"
+	"github.com/payhub/payhub/engine/internal/gatewaytest"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 )

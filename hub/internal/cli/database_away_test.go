@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/adapters/ams/ledger/ledgertest"
 	"github.com/payhub/payhub/internal/testkit"
+	"github.com/payhub/payhub/internal/testkit/ledgertest"
 	"github.com/payhub/payhub/test/chaos/network"
 )
 

@@ -16,7 +16,7 @@ import (
 
 var update = flag.Bool("update", false, "write the pages of docs that are made from the code")
 
-const coveragePage = "../../../connectors/phee/CONFORMANCE.md"
+const coveragePage = "../../../internal/phee/CONFORMANCE.md"
 
 // Of the published flows every job type has a worker and every message a publisher, or lint names the one that is missing: the page
 // is what lint says.

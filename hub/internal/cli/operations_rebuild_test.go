@@ -16,15 +16,15 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
-	"github.com/payhub/payhub/adapters/ams/ledger/ledgertest"
 	"github.com/payhub/payhub/engine/export"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/exporter/audit"
 	"github.com/payhub/payhub/exporter/kafka"
-	"github.com/payhub/payhub/exporter/opsstore"
 	"github.com/payhub/payhub/hub/internal/server"
 	"github.com/payhub/payhub/internal/ops"
+	"github.com/payhub/payhub/internal/ops/opsstore"
 	"github.com/payhub/payhub/internal/testkit"
+	"github.com/payhub/payhub/internal/testkit/ledgertest"
 	dto "github.com/prometheus/client_model/go"
 	"github.com/twmb/franz-go/pkg/kfake"
 )

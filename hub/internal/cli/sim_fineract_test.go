@@ -5,9 +5,9 @@ import (
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/fineract"
-	"github.com/payhub/payhub/adapters/ams/fineractdouble"
 	"github.com/payhub/payhub/adapters/ams/guard"
 	"github.com/payhub/payhub/hub/internal/cli/develop"
+	"github.com/payhub/payhub/internal/sim/fineractdouble"
 )
 
 func TestSimFineract(t *testing.T) {

@@ -14,7 +14,7 @@ import (
 	"github.com/payhub/payhub/adapters/ams/fineract"
 	"github.com/payhub/payhub/adapters/ams/guard"
 	"github.com/payhub/payhub/hub/internal/config"
-	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 )
 
 // Finding is one result of CheckAccountSystem.

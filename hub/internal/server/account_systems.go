@@ -14,7 +14,6 @@ import (
 	"golang.org/x/oauth2/clientcredentials"
 
 	"github.com/payhub/payhub/adapters/ams"
-	"github.com/payhub/payhub/adapters/ams/amssim"
 	"github.com/payhub/payhub/adapters/ams/blnk"
 	"github.com/payhub/payhub/adapters/ams/fineract"
 	"github.com/payhub/payhub/adapters/ams/guard"
@@ -25,6 +24,7 @@ import (
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/admitted"
 	"github.com/payhub/payhub/internal/payment/amscall"
+	"github.com/payhub/payhub/internal/sim/amssim"
 )
 
 // openLedgers opens the built-in ledgers, by tenant, on a node with the role connectors. In dev they are seeded with accounts.

@@ -12,12 +12,12 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	enginenode "github.com/payhub/payhub/engine/node"
 	"github.com/payhub/payhub/engine/record"
-	"github.com/payhub/payhub/exporter/opsstore"
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/hub/internal/records/register"
 	"github.com/payhub/payhub/hub/internal/records/restored"
 	"github.com/payhub/payhub/hub/internal/server/logarchive"
 	"github.com/payhub/payhub/internal/ops"
+	"github.com/payhub/payhub/internal/ops/opsstore"
 	"github.com/payhub/payhub/internal/platform/retry"
 )
 

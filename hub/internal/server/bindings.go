@@ -15,10 +15,10 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/authoring/moneytask"
 	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/records/deployed"
 	"github.com/payhub/payhub/hub/internal/rules/hooks"
 	"github.com/payhub/payhub/hub/internal/server/access"
-	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/auth/guard"
 	"github.com/payhub/payhub/internal/ops"
 )

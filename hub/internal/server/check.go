@@ -14,9 +14,9 @@ import (
 
 	"github.com/payhub/payhub/adapters/ams/guard"
 	"github.com/payhub/payhub/hub/internal/config"
-	"github.com/payhub/payhub/hub/signature"
-	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/internal/platform/mask"
+	"github.com/payhub/payhub/internal/platform/signature"
 )
 
 // CheckStart applies the checks that a start makes beyond config.Load. It calls the functions that a start calls, as far as

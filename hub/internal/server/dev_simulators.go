@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/payhub/payhub/adapters/ams/amssim"
-	"github.com/payhub/payhub/adapters/mojaloop/simhub"
 	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/server/simulator"
-	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/internal/sim/amssim"
+	"github.com/payhub/payhub/internal/sim/simhub"
 )
 
 // simulateScheme runs a Mojaloop scheme for the tenants without mojaloop.hub, which only dev allows. It sets that key, so it must run

@@ -4,12 +4,12 @@ import (
 	"context"
 	"time"
 
-	"github.com/payhub/payhub/hub/callback"
 	"github.com/payhub/payhub/hub/internal/clients/feed"
 	"github.com/payhub/payhub/hub/internal/clients/v1/rest"
 	"github.com/payhub/payhub/hub/internal/clients/webhook"
 	"github.com/payhub/payhub/hub/internal/records/restored"
 	"github.com/payhub/payhub/internal/auth/guard"
+	"github.com/payhub/payhub/internal/callback"
 	"github.com/payhub/payhub/internal/ops"
 )
 

@@ -13,11 +13,11 @@ import (
 	enginenode "github.com/payhub/payhub/engine/node"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/exporter/audit"
-	"github.com/payhub/payhub/exporter/opsstore"
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/server/eventtopics"
 	"github.com/payhub/payhub/hub/internal/server/logarchive"
 	"github.com/payhub/payhub/internal/ops"
+	"github.com/payhub/payhub/internal/ops/opsstore"
 	"github.com/payhub/payhub/internal/payment/entry"
 )
 

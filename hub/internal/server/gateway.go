@@ -14,9 +14,9 @@ import (
 	"github.com/payhub/payhub/engine/gateway/rest"
 	enginenode "github.com/payhub/payhub/engine/node"
 	"github.com/payhub/payhub/hub/internal/operators/backoffice"
+	"github.com/payhub/payhub/hub/internal/operators/enginequery"
 	"github.com/payhub/payhub/hub/internal/records/deployed"
 	"github.com/payhub/payhub/hub/internal/records/restored"
-	"github.com/payhub/payhub/hub/ops/enginequery"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/platform/network"
 )

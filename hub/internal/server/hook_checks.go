@@ -9,7 +9,7 @@ import (
 	"github.com/payhub/payhub/engine/bpmn"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/authoring/fieldlint"
-	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/internal/ops"
 )
 

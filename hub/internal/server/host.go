@@ -4,12 +4,10 @@ import (
 	"sync"
 
 	"github.com/payhub/payhub/adapters/ams"
-	"github.com/payhub/payhub/adapters/ams/amssim"
 	"github.com/payhub/payhub/adapters/ams/ledger"
 	"github.com/payhub/payhub/adapters/mojaloop"
-	pheegsma "github.com/payhub/payhub/connectors/phee/gsma"
-	pheempesa "github.com/payhub/payhub/connectors/phee/mpesa"
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/execution/places"
 	"github.com/payhub/payhub/hub/internal/execution/submission"
 	"github.com/payhub/payhub/hub/internal/operators/backoffice"
@@ -18,9 +16,11 @@ import (
 	"github.com/payhub/payhub/hub/internal/records/refund"
 	"github.com/payhub/payhub/hub/internal/records/settings"
 	"github.com/payhub/payhub/hub/internal/server/simulator"
-	"github.com/payhub/payhub/hub/sim"
-	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/payment"
+	pheegsma "github.com/payhub/payhub/internal/phee/gsma"
+	pheempesa "github.com/payhub/payhub/internal/phee/mpesa"
+	"github.com/payhub/payhub/internal/sim"
+	"github.com/payhub/payhub/internal/sim/amssim"
 )
 
 // Host is what the parts behind the gateway client share: the hub and the connectors.

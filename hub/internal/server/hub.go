@@ -4,14 +4,14 @@ import (
 	"context"
 	"net/http"
 
-	"github.com/payhub/payhub/adapters/ams/amssim"
-	"github.com/payhub/payhub/hub/api"
-	"github.com/payhub/payhub/hub/console"
-	"github.com/payhub/payhub/hub/inbox"
+	"github.com/payhub/payhub/hub/internal/clients/api"
+	"github.com/payhub/payhub/hub/internal/operators/console"
+	"github.com/payhub/payhub/hub/internal/orders/inbox"
 	"github.com/payhub/payhub/hub/internal/orders/payroll"
 	"github.com/payhub/payhub/hub/internal/records/deployed"
-	"github.com/payhub/payhub/hub/sim"
 	"github.com/payhub/payhub/internal/ops"
+	"github.com/payhub/payhub/internal/sim"
+	"github.com/payhub/payhub/internal/sim/amssim"
 )
 
 // startHub serves the payment API, the scheme connectors, the operations API and the console. gateway and store may be nil.

@@ -8,10 +8,10 @@ import (
 	"github.com/payhub/payhub/adapters/mojaloop"
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/api"
-	"github.com/payhub/payhub/hub/inbox"
+	"github.com/payhub/payhub/hub/internal/clients/api"
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/execution/places"
+	"github.com/payhub/payhub/hub/internal/orders/inbox"
 	"github.com/payhub/payhub/internal/auth/guard"
 )
 

@@ -6,16 +6,16 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams/guard"
-	"github.com/payhub/payhub/adapters/ams/jobs" //lint:ignore SA1019 Flows without legs need these jobs.
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/hub/api"
+	"github.com/payhub/payhub/hub/internal/clients/api"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/records/restored"
-	"github.com/payhub/payhub/hub/tenant"
-	"github.com/payhub/payhub/internal/legacy"
-	"github.com/payhub/payhub/internal/legacy/notes"
-	"github.com/payhub/payhub/internal/legacy/watch"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/phee/jobs" //lint:ignore SA1019 Flows without legs need these jobs.
+	"github.com/payhub/payhub/internal/phee/notes"
+	"github.com/payhub/payhub/internal/phee/observer"
+	"github.com/payhub/payhub/internal/phee/watch"
 	"github.com/payhub/payhub/internal/platform/periodic"
 )
 
@@ -57,7 +57,7 @@ func awaitRecovery(h *Host, handlers []sdk.Handler) []sdk.Handler {
 	}
 	guarded := slices.Clone(handlers)
 	for i, handler := range guarded {
-		if legacy.BeginsMovement(handler.Type()) {
+		if observer.BeginsMovement(handler.Type()) {
 			guarded[i] = handler.Guard(check)
 		}
 	}

@@ -7,11 +7,11 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/connectors/gsma"
-	pheegsma "github.com/payhub/payhub/connectors/phee/gsma"
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/server/simulator"
-	"github.com/payhub/payhub/internal/legacy/mobile"
+	pheegsma "github.com/payhub/payhub/internal/phee/gsma"
 	"github.com/payhub/payhub/internal/platform/oauth"
+	"github.com/payhub/payhub/internal/upgrade/mobile"
 	"golang.org/x/oauth2/clientcredentials"
 )
 

@@ -4,10 +4,10 @@ import (
 	"context"
 
 	"github.com/payhub/payhub/connectors/mpesa"
-	pheempesa "github.com/payhub/payhub/connectors/phee/mpesa"
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/server/simulator"
-	"github.com/payhub/payhub/internal/legacy/mobile"
+	pheempesa "github.com/payhub/payhub/internal/phee/mpesa"
+	"github.com/payhub/payhub/internal/upgrade/mobile"
 )
 
 const mpesaCallbacks = "/mpesa/callbacks"

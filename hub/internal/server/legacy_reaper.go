@@ -5,17 +5,17 @@ import (
 	"errors"
 	"time"
 
-	"github.com/payhub/payhub/adapters/ams/jobs" //lint:ignore SA1019 Flows without legs need these jobs.
-	"github.com/payhub/payhub/adapters/ams/reaper"
 	"github.com/payhub/payhub/adapters/mojaloop"
-	"github.com/payhub/payhub/connectors/phee/gsma"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/api"
+	"github.com/payhub/payhub/hub/internal/clients/api"
 	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/records/restored"
-	"github.com/payhub/payhub/hub/tenant"
-	"github.com/payhub/payhub/internal/legacy/watch"
+	"github.com/payhub/payhub/internal/phee/gsma"
+	"github.com/payhub/payhub/internal/phee/jobs" //lint:ignore SA1019 Flows without legs need these jobs.
+	"github.com/payhub/payhub/internal/phee/reaper"
+	"github.com/payhub/payhub/internal/phee/watch"
 )
 
 const (

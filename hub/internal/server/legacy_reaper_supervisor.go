@@ -7,9 +7,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/payhub/payhub/adapters/ams/reaper"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows"
+	"github.com/payhub/payhub/internal/phee/reaper"
 	"github.com/payhub/payhub/internal/platform/periodic"
 )
 

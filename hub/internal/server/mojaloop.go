@@ -21,8 +21,8 @@ import (
 	"github.com/payhub/payhub/connectors/notify"
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/rules/consent"
-	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/platform/httpguard"
 )
 

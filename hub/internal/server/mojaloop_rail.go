@@ -7,8 +7,8 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	v1 "github.com/payhub/payhub/hub/internal/clients/v1"
 	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/execution/places"
-	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/payment"
 )
 

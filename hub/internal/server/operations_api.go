@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/payhub/payhub/hub/api"
+	"github.com/payhub/payhub/hub/internal/clients/api"
 	"github.com/payhub/payhub/hub/internal/operators/action"
 	"github.com/payhub/payhub/hub/internal/operators/backoffice"
 	"github.com/payhub/payhub/hub/internal/records/apikeys"

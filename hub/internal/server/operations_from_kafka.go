@@ -7,9 +7,9 @@ import (
 	"github.com/payhub/payhub/engine/export"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/exporter/kafka"
-	"github.com/payhub/payhub/exporter/opsstore"
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/internal/ops"
+	"github.com/payhub/payhub/internal/ops/opsstore"
 )
 
 // fillFromKafka fills the operations store from the topics of the first Kafka exporter. The exporter that it returns only reports

@@ -6,8 +6,8 @@ import (
 
 	"github.com/payhub/payhub/engine/export"
 	enginenode "github.com/payhub/payhub/engine/node"
-	"github.com/payhub/payhub/exporter/opsstore"
 	"github.com/payhub/payhub/internal/ops"
+	"github.com/payhub/payhub/internal/ops/opsstore"
 )
 
 // openStore opens the operations store, or returns nil if the node has none. A node without an engine can read only a PostgreSQL store,

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	enginenode "github.com/payhub/payhub/engine/node"
-	"github.com/payhub/payhub/exporter/opsstore"
 	"github.com/payhub/payhub/internal/ops"
+	"github.com/payhub/payhub/internal/ops/opsstore"
 	"github.com/payhub/payhub/internal/platform/periodic"
 )
 

@@ -5,8 +5,8 @@ import (
 	"net/http"
 	"net/url"
 
-	"github.com/payhub/payhub/hub/inbox"
 	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/orders/inbox"
 	"github.com/payhub/payhub/internal/platform/certificate"
 	"github.com/payhub/payhub/internal/platform/deadpeer"
 )

@@ -7,15 +7,15 @@ import (
 
 	"github.com/payhub/payhub/adapters/ams"
 	adapter "github.com/payhub/payhub/adapters/mojaloop"
-	"github.com/payhub/payhub/connectors/phee"
-	"github.com/payhub/payhub/connectors/phee/mojaloop"
-	"github.com/payhub/payhub/connectors/phee/scheme"
-	"github.com/payhub/payhub/connectors/phee/switchsim"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/api"
+	"github.com/payhub/payhub/hub/internal/clients/api"
 	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
-	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/internal/phee"
+	"github.com/payhub/payhub/internal/phee/mojaloop"
+	"github.com/payhub/payhub/internal/phee/scheme"
+	"github.com/payhub/payhub/internal/sim/switchsim"
 )
 
 // openPhee serves the jobs of Payment Hub EE's workers, so that its flows run unchanged (payhub deploy --dfsp). Dev adds the mock

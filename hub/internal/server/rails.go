@@ -10,10 +10,10 @@ import (
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/execution/executor"
 	"github.com/payhub/payhub/hub/internal/execution/places"
 	"github.com/payhub/payhub/hub/internal/server/devrail"
-	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/payment"
 )
 

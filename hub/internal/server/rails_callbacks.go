@@ -3,9 +3,9 @@ package server
 import (
 	"time"
 
-	"github.com/payhub/payhub/hub/api"
-	"github.com/payhub/payhub/hub/inbox"
+	"github.com/payhub/payhub/hub/internal/clients/api"
 	"github.com/payhub/payhub/hub/internal/execution/places"
+	"github.com/payhub/payhub/hub/internal/orders/inbox"
 	"github.com/payhub/payhub/internal/payment/journal"
 )
 

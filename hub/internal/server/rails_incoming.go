@@ -9,7 +9,7 @@ import (
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/connectors/sdk/secret"
-	"github.com/payhub/payhub/hub/api"
+	"github.com/payhub/payhub/hub/internal/clients/api"
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/execution/places"
 	"github.com/payhub/payhub/hub/internal/execution/receipts"

@@ -4,12 +4,12 @@ import (
 	"context"
 	"testing"
 
-	"github.com/payhub/payhub/adapters/ams/reaper"
 	"github.com/payhub/payhub/connectors/gsma"
-	pheegsma "github.com/payhub/payhub/connectors/phee/gsma"
 	"github.com/payhub/payhub/connectors/sdktest"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/config"
+	pheegsma "github.com/payhub/payhub/internal/phee/gsma"
+	"github.com/payhub/payhub/internal/phee/reaper"
 )
 
 // wallet is a mobile money provider that says one thing about every transfer.

@@ -9,9 +9,9 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/batch"
-	"github.com/payhub/payhub/hub/inbox"
 	"github.com/payhub/payhub/hub/internal/execution/places"
+	"github.com/payhub/payhub/hub/internal/orders/batch"
+	"github.com/payhub/payhub/hub/internal/orders/inbox"
 	"github.com/payhub/payhub/hub/internal/orders/returns"
 	"github.com/payhub/payhub/hub/internal/records/batchkey"
 	"github.com/payhub/payhub/internal/payment"

@@ -9,11 +9,11 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/payhub/payhub/adapters/mojaloop/simhub"
 	"github.com/payhub/payhub/hub/internal/authoring/scenario"
 	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/server/telemetry"
-	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/internal/sim/simhub"
 )
 
 // Options configure a node.

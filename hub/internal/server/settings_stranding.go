@@ -10,8 +10,8 @@ import (
 	"strconv"
 
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/execution/places"
-	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment"
 )

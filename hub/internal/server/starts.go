@@ -7,11 +7,11 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/internal/execution/executor"
 	"github.com/payhub/payhub/hub/internal/orders/asks"
+	"github.com/payhub/payhub/hub/internal/orders/request"
 	"github.com/payhub/payhub/hub/internal/orders/starts"
 	"github.com/payhub/payhub/hub/internal/records/deployed"
 	"github.com/payhub/payhub/hub/internal/rules/grant"
 	"github.com/payhub/payhub/hub/internal/rules/velocity"
-	"github.com/payhub/payhub/hub/request"
 	"github.com/payhub/payhub/internal/payment"
 )
 

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/hub/internal/execution/places"
 	"github.com/payhub/payhub/hub/internal/execution/submission"
+	"github.com/payhub/payhub/hub/internal/orders/batch"
 	"github.com/payhub/payhub/hub/internal/server/doctor"
 	"github.com/payhub/payhub/internal/payment"
 )

@@ -12,8 +12,8 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/orders/payroll"
-	"github.com/payhub/payhub/hub/tenant"
 )
 
 // schemeFlows are the default payment flows, by scheme.

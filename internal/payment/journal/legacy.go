@@ -5,16 +5,16 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/internal/legacy"
-	"github.com/payhub/payhub/internal/legacy/current"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/phee/current"
+	"github.com/payhub/payhub/internal/phee/observer"
 )
 
 // Engine finds instances by their idempotency keys; *sdk.Client is one.
 type Engine = current.Engine
 
 func readLegacy(view sdk.InstanceView) *payment.Payment {
-	released := legacy.Of(view)
+	released := observer.Of(view)
 	p := Translate(released, released.Status())
 	p.History.AcceptedAt = view.CreatedAt.UnixMilli()
 	if view.Ended && p.Status().State.Final() {
@@ -24,7 +24,7 @@ func readLegacy(view sdk.InstanceView) *payment.Payment {
 }
 
 func loadLegacy(ctx context.Context, engine Engine, tenant, transactionID string, view sdk.InstanceView) (*payment.Payment, error) {
-	released := legacy.Of(view)
+	released := observer.Of(view)
 	now, err := current.Status(ctx, engine, tenant, transactionID, view)
 	if err != nil {
 		return nil, err
@@ -42,18 +42,18 @@ func loadLegacy(ctx context.Context, engine Engine, tenant, transactionID string
 
 // legacyFollower folds the journal of a flow without legs.
 type legacyFollower struct {
-	*legacy.Payment
+	*observer.Payment
 	// late is the status that other instances have given the payment after its end.
 	late *contract.Status
 }
 
 func (f *legacyFollower) apply(e sdk.JournalEntry) {
-	late, isLate := legacy.LateStatusIn(e)
+	late, isLate := observer.LateStatusIn(e)
 	switch {
-	case legacy.Opens(e):
-		f.Payment = &legacy.Payment{}
+	case observer.Opens(e):
+		f.Payment = &observer.Payment{}
 	case isLate && f.Payment == nil: // the journal has expired, and the entry repeats the terms
-		f.Payment = &legacy.Payment{Terms: late.Terms}
+		f.Payment = &observer.Payment{Terms: late.Terms}
 	case f.Payment == nil:
 		return
 	}
@@ -72,19 +72,19 @@ func (f *legacyFollower) status() contract.Status {
 
 // IsLate reports whether an entry announces a new status of a released flow's payment after its end.
 func IsLate(e sdk.JournalEntry) bool {
-	_, isLate := legacy.LateStatusIn(e)
+	_, isLate := observer.LateStatusIn(e)
 	return isLate
 }
 
 // StatusOfVariables is the status of an ended payment that has no journal.
 func StatusOfVariables(variables []byte) contract.Status {
-	return legacy.FromVariables(variables, true).Status()
+	return observer.FromVariables(variables, true).Status()
 }
 
 // FromVariables translates the payment of a released flow from its root variables. status is what is known of it otherwise.
 func FromVariables(variables []byte, ended bool, status contract.Status) *payment.Payment {
-	return Translate(legacy.FromVariables(variables, ended), status)
+	return Translate(observer.FromVariables(variables, ended), status)
 }
 
 // releasedRequestJournal has the rules that protect the variables of a request.
-func releasedRequestJournal() *sdk.Journal { return legacy.RequestJournal() }
+func releasedRequestJournal() *sdk.Journal { return observer.RequestJournal() }

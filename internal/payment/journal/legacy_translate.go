@@ -5,14 +5,14 @@ import (
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
-	"github.com/payhub/payhub/internal/legacy"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/phee/observer"
 )
 
 // outside is the rail of a party that a released flow reached through a scheme or provider. Such a flow does not record which one.
 const outside = "scheme"
 
-func translateTerms(t legacy.Terms) payment.Terms {
+func translateTerms(t observer.Terms) payment.Terms {
 	return payment.Terms{
 		TransactionID: t.TransactionID, Tenant: t.Tenant, PayeeTenant: t.PayeeTenant, Payer: t.Payer, Payee: t.Payee, Amount: t.Amount,
 		CorrelationID: t.CorrelationID, RefundOf: t.RefundOf, Legs: RecordedLegs(t), Instruction: payment.Instruction{CreatedBy: t.CreatedBy},
@@ -20,14 +20,14 @@ func translateTerms(t legacy.Terms) payment.Terms {
 }
 
 // RecordedLegs returns the legs of a refund that uses the accounts of an original without legs, and nil for any other payment.
-func RecordedLegs(t legacy.Terms) []payment.Leg {
+func RecordedLegs(t observer.Terms) []payment.Leg {
 	if t.PayerAccount == "" && t.PayeeAccount == "" {
 		return nil
 	}
 	return principalLegs(t, t.Amount, t.PayerAccount, t.PayeeAccount)
 }
 
-func principalLegs(t legacy.Terms, amount contract.Amount, payerAccount, payeeAccount string) []payment.Leg {
+func principalLegs(t observer.Terms, amount contract.Amount, payerAccount, payeeAccount string) []payment.Leg {
 	sum, err := money.Parse(amount.Value, amount.Currency)
 	if err != nil {
 		return nil
@@ -45,7 +45,7 @@ func principalLegs(t legacy.Terms, amount contract.Amount, payerAccount, payeeAc
 }
 
 // Translate describes the payment of a released flow by legs and operations. Its status stays the one that package legacy infers.
-func Translate(r *legacy.Payment, status contract.Status) *payment.Payment {
+func Translate(r *observer.Payment, status contract.Status) *payment.Payment {
 	t := r.Terms
 	p := &payment.Payment{
 		Terms: translateTerms(t),
@@ -86,7 +86,7 @@ func Translate(r *legacy.Payment, status contract.Status) *payment.Payment {
 
 const feeLeg = "fee"
 
-func translateLegs(r *legacy.Payment) []payment.Leg {
+func translateLegs(r *observer.Payment) []payment.Leg {
 	t, amount := r.Terms, r.Terms.Amount
 	fee, err := money.Parse(r.Reported.HookFee.Fee.Value, r.Reported.HookFee.Fee.Currency)
 	hasFee := err == nil

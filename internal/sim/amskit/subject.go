@@ -20,10 +20,10 @@ import (
 	"github.com/payhub/payhub/adapters/ams/amstest"
 	"github.com/payhub/payhub/adapters/ams/guard"
 	amshttp "github.com/payhub/payhub/adapters/ams/http"
-	"github.com/payhub/payhub/adapters/ams/wire"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/platform/faultproxy"
+	"github.com/payhub/payhub/internal/wire"
 )
 
 // Target is an adapter under test.

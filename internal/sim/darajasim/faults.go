@@ -4,7 +4,7 @@ import (
 	"net/http"
 	"strings"
 
-	"github.com/payhub/payhub/hub/sim"
+	"github.com/payhub/payhub/internal/sim"
 )
 
 // InternalError is a kind of fault: the request is not executed, and gets the error code of a duplicate with another message.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/payhub/payhub/hub/sim"
+	"github.com/payhub/payhub/internal/sim"
 )
 
 // Customer decides a prompt. It sets the transaction's Code, now or later, and sends its callback. It returns the status of the

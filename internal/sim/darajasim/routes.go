@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/payhub/payhub/hub/sim"
+	"github.com/payhub/payhub/internal/sim"
 )
 
 func badRequest() (int, any) { return fault(http.StatusBadRequest, "400.002.02", "Bad Request") }

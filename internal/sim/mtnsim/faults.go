@@ -5,7 +5,7 @@ import (
 	"path"
 	"strings"
 
-	"github.com/payhub/payhub/hub/sim"
+	"github.com/payhub/payhub/internal/sim"
 )
 
 // System describes the simulator to a sim.Front.

@@ -22,7 +22,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/payhub/payhub/flows/contract/money"
-	"github.com/payhub/payhub/hub/sim"
+	"github.com/payhub/payhub/internal/sim"
 )
 
 // Transaction is a request that the simulator has accepted.

@@ -4,8 +4,8 @@ import (
 	"net/http"
 	"testing"
 
-	"github.com/payhub/payhub/connectors/gsma/gsmasim"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/sim/gsmasim"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 )
 

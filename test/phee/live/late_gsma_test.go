@@ -10,10 +10,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/connectors/gsma/gsmasim"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/sim/gsmasim"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )

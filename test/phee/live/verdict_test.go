@@ -8,7 +8,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/payhub/payhub/internal/legacy"
+	"github.com/payhub/payhub/internal/phee/observer"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 )
@@ -82,7 +82,7 @@ func TestAFlowThatStartsWithTheQuoteHasAJournal(t *testing.T) {
 		p := newPayee(t)
 		p.quote(ann)
 		view, err := p.client.LookupInstance(t.Context(), p.instance)
-		if terms := legacy.Of(view).Terms; err != nil || len(view.Journal) == 0 || terms.Amount.Value != "10" || terms.Payee.ID != ann {
+		if terms := observer.Of(view).Terms; err != nil || len(view.Journal) == 0 || terms.Amount.Value != "10" || terms.Payee.ID != ann {
 			t.Fatalf("%d entries with the terms %+v (%v)", len(view.Journal), terms, err)
 		}
 		time.Sleep(2 * time.Minute) // no transfer comes

@@ -9,9 +9,9 @@ import (
 	"github.com/payhub/payhub/engine/dmn"
 	"github.com/payhub/payhub/engine/feel"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/rules/decision"
 	"github.com/payhub/payhub/hub/internal/rules/hooks"
-	"github.com/payhub/payhub/hub/tenant"
 )
 
 // Check evaluates every rule of a decision for a sample of its input.

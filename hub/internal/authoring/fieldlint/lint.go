@@ -13,7 +13,7 @@ import (
 	"github.com/payhub/payhub/engine/bpmn"
 	"github.com/payhub/payhub/engine/feel"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 )
 
 // Warnings lists the findings in a process whose bindings are not known. isFlow is true if it has money tasks.

@@ -12,7 +12,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/authoring/fieldlint"
 	"github.com/payhub/payhub/hub/internal/authoring/moneytask"
-	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 )
 
 // process has one task with some extension elements, and then sets allowed to an expression.

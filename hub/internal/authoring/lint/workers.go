@@ -9,9 +9,9 @@ import (
 
 	"github.com/payhub/payhub/connectors/http"
 	"github.com/payhub/payhub/connectors/notify"
-	"github.com/payhub/payhub/connectors/phee"
 	"github.com/payhub/payhub/engine/bpmn"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/phee"
 )
 
 // builtinJobTypes are served by payhub's own workers. Those of one tenant end with the placeholder. Listing them builds every handler,

@@ -6,12 +6,12 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
-	"github.com/payhub/payhub/internal/legacy"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/phee/observer"
 )
 
 func (r *run) withoutLegs(once sdk.Once, t payment.Terms) sdk.Once {
-	terms := legacy.Terms{
+	terms := observer.Terms{
 		TransactionID: transactionID, Tenant: t.Tenant, PayeeTenant: t.PayeeTenant, Payer: t.Payer, Payee: t.Payee, Amount: t.Amount,
 		CheckPostings: true,
 	}
@@ -32,7 +32,7 @@ func (r *run) withoutLegs(once sdk.Once, t payment.Terms) sdk.Once {
 }
 
 func feeWithoutLegs(view sdk.InstanceView) money.Amount {
-	fee := legacy.Of(view).Reported.HookFee.Fee
+	fee := observer.Of(view).Reported.HookFee.Fee
 	sum, _ := money.Parse(fee.Value, fee.Currency) // a payment without a fee has none
 	return sum
 }

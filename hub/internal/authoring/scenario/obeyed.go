@@ -6,7 +6,7 @@ import (
 
 	"github.com/payhub/payhub/hub/internal/authoring/fieldlint"
 	"github.com/payhub/payhub/hub/internal/config"
-	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 )
 
 // Every setting is in one of three lists, and a test fails for one that is in none. A name covers the settings below it. "tenant." is

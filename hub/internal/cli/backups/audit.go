@@ -19,9 +19,9 @@ import (
 	"github.com/payhub/payhub/exporter/elasticsearch"
 	"github.com/payhub/payhub/exporter/file"
 	"github.com/payhub/payhub/exporter/kafka"
-	"github.com/payhub/payhub/hub/inbox"
 	"github.com/payhub/payhub/hub/internal/cli/kit"
 	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/orders/inbox"
 	"github.com/payhub/payhub/hub/internal/server"
 	"github.com/payhub/payhub/hub/internal/server/eventtopics"
 )

@@ -9,8 +9,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/payhub/payhub/hub/inbox"
 	"github.com/payhub/payhub/hub/internal/cli/kit"
+	"github.com/payhub/payhub/hub/internal/orders/inbox"
 	"github.com/payhub/payhub/hub/internal/server"
 	"github.com/payhub/payhub/hub/internal/server/auditkey"
 )

@@ -16,11 +16,11 @@ import (
 	"github.com/payhub/payhub/engine/gateway/actuator"
 	"github.com/payhub/payhub/exporter/audit"
 	"github.com/payhub/payhub/exporter/audit/verify"
-	"github.com/payhub/payhub/exporter/opsstore"
 	"github.com/payhub/payhub/hub/internal/cli/kit"
 	"github.com/payhub/payhub/hub/internal/cli/nodes"
 	"github.com/payhub/payhub/hub/internal/server/eventtopics"
 	"github.com/payhub/payhub/hub/internal/server/logarchive"
+	"github.com/payhub/payhub/internal/ops/opsstore"
 )
 
 // auditVerify is one run of audit verify.

@@ -14,10 +14,10 @@ import (
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/exporter/audit"
 	"github.com/payhub/payhub/exporter/audit/verify"
-	"github.com/payhub/payhub/exporter/opsstore"
 	"github.com/payhub/payhub/hub/internal/cli/kit"
 	"github.com/payhub/payhub/hub/internal/cli/nodes"
 	"github.com/payhub/payhub/internal/ops"
+	"github.com/payhub/payhub/internal/ops/opsstore"
 )
 
 // OperationsCommand builds `payhub operations`.

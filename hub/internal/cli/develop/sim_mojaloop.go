@@ -13,9 +13,9 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/payhub/payhub/adapters/mojaloop/jws"
-	"github.com/payhub/payhub/adapters/mojaloop/simhub"
 	"github.com/payhub/payhub/hub/internal/cli/kit"
 	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/internal/sim/simhub"
 )
 
 // SimMojaloop holds the flags of a simulated Mojaloop scheme, for `payhub sim mojaloop` and `payhub dev`.

@@ -13,7 +13,7 @@ import (
 
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/cli/kit"
-	"github.com/payhub/payhub/hub/sim"
+	"github.com/payhub/payhub/internal/sim"
 	"github.com/payhub/payhub/internal/sim/darajasim"
 	"github.com/payhub/payhub/internal/sim/mtnsim"
 	"github.com/payhub/payhub/internal/sim/samplesim"

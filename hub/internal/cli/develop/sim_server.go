@@ -10,7 +10,7 @@ import (
 
 	"github.com/payhub/payhub/hub/internal/cli/kit"
 	"github.com/payhub/payhub/hub/internal/server"
-	"github.com/payhub/payhub/hub/sim"
+	"github.com/payhub/payhub/internal/sim"
 )
 
 // simServer is where a simulator is served.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/payhub/payhub/hub/internal/cli/kit"
 	"github.com/payhub/payhub/hub/internal/server/simulator"
-	"github.com/payhub/payhub/hub/sim"
+	"github.com/payhub/payhub/internal/sim"
 )
 
 // simSystemCommand is the command that serves a system alone.

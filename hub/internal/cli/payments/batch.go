@@ -17,9 +17,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/payhub/payhub/hub/api"
-	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/hub/internal/cli/kit"
+	"github.com/payhub/payhub/hub/internal/clients/api"
+	"github.com/payhub/payhub/hub/internal/orders/batch"
 )
 
 // BatchCommand builds `payhub batch`.

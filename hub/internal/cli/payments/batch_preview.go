@@ -14,9 +14,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/hub/internal/cli/kit"
 	"github.com/payhub/payhub/hub/internal/operators/backoffice"
+	"github.com/payhub/payhub/hub/internal/orders/batch"
 	"github.com/payhub/payhub/hub/internal/orders/payroll"
 	"github.com/payhub/payhub/internal/platform/retry"
 )

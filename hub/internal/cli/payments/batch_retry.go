@@ -12,9 +12,9 @@ import (
 	"github.com/google/uuid"
 	"github.com/spf13/cobra"
 
-	"github.com/payhub/payhub/hub/api"
-	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/hub/internal/cli/kit"
+	"github.com/payhub/payhub/hub/internal/clients/api"
+	"github.com/payhub/payhub/hub/internal/orders/batch"
 )
 
 func batchRetryCommand(a *kit.App) *cobra.Command {

@@ -10,13 +10,13 @@ import (
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/adapters/ams/ledger/ledgertest"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/hub/internal/clients/feed"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment/public"
 	"github.com/payhub/payhub/internal/testkit"
+	"github.com/payhub/payhub/internal/testkit/ledgertest"
 )
 
 func must(t *testing.T, err error) {

@@ -13,8 +13,8 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/hub/internal/clients/v1/rest"
+	"github.com/payhub/payhub/hub/internal/orders/batch"
 	"github.com/payhub/payhub/hub/internal/orders/payroll"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment"

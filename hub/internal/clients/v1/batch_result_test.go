@@ -8,7 +8,7 @@ import (
 	"testing/synctest"
 
 	"github.com/payhub/payhub/hub/internal/clients/v1/rest"
-	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 )
 
 func TestATenantDownloadsTwoResultsAtATime(t *testing.T) {

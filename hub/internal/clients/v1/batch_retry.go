@@ -2,8 +2,8 @@ package v1
 
 import (
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/hub/internal/clients/v1/rest"
+	"github.com/payhub/payhub/hub/internal/orders/batch"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/payment/public"
 )

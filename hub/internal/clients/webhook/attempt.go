@@ -8,7 +8,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/connectors/sdk/trace"
-	"github.com/payhub/payhub/hub/callback"
+	"github.com/payhub/payhub/internal/callback"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment/public"
 )

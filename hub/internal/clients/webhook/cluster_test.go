@@ -12,13 +12,13 @@ import (
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/adapters/ams/ledger/ledgertest"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/hub/internal/clients/feed"
-	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/testkit"
+	"github.com/payhub/payhub/internal/testkit/ledgertest"
 	"github.com/payhub/payhub/internal/testkit/pgcount"
 )
 

@@ -9,7 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/payhub/payhub/hub/callback"
+	"github.com/payhub/payhub/internal/callback"
 	"github.com/payhub/payhub/internal/ops"
 )
 

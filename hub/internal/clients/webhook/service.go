@@ -10,11 +10,11 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/connectors/sdk/trace"
-	"github.com/payhub/payhub/hub/callback"
 	"github.com/payhub/payhub/hub/internal/clients/feed"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/records/register"
 	"github.com/payhub/payhub/hub/internal/records/restored"
-	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/internal/callback"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/platform/periodic"
 )

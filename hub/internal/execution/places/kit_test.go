@@ -12,7 +12,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/connectors/gsma/gsmasim"
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/connectors/rail/gsma"
 	"github.com/payhub/payhub/connectors/rail/mpesa"
@@ -21,6 +20,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/sim/darajasim"
+	"github.com/payhub/payhub/internal/sim/gsmasim"
 	"github.com/payhub/payhub/internal/sim/mtnsim"
 )
 

@@ -10,7 +10,7 @@ import (
 	"slices"
 
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/hub/batch"
+	"github.com/payhub/payhub/hub/internal/orders/batch"
 	"github.com/payhub/payhub/hub/internal/orders/payroll"
 	"github.com/payhub/payhub/internal/ops"
 )

@@ -9,10 +9,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/hub/internal/books/dayclose"
 	"github.com/payhub/payhub/hub/internal/operators/action"
 	"github.com/payhub/payhub/hub/internal/operators/work"
+	"github.com/payhub/payhub/hub/internal/orders/batch"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/ops"
 )

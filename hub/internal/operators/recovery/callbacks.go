@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/payhub/payhub/flows"
-	"github.com/payhub/payhub/hub/callback"
+	"github.com/payhub/payhub/internal/callback"
 	"github.com/payhub/payhub/internal/ops"
 )
 

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/inbox"
+	"github.com/payhub/payhub/hub/internal/orders/inbox"
 	"github.com/payhub/payhub/internal/ops"
 )
 

@@ -9,12 +9,12 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/api"
+	"github.com/payhub/payhub/hub/internal/clients/api"
 	"github.com/payhub/payhub/hub/internal/records/archive"
-	"github.com/payhub/payhub/internal/legacy/current"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
+	"github.com/payhub/payhub/internal/phee/current"
 )
 
 // legacyRun is the part of a recovery for flows without legs.

@@ -1,6 +1,6 @@
 // Package words has the console's English texts, so that the operations API and the command line use the same sentences.
 //
-// `make console` writes english.json from hub/console/web/src/texts. Change a text there.
+// `make console` writes english.json from hub/internal/operators/console/web/src/texts. Change a text there.
 package words
 
 import (

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"context"
 
-	"github.com/payhub/payhub/hub/batch"
+	"github.com/payhub/payhub/hub/internal/orders/batch"
 	"github.com/payhub/payhub/internal/ops"
 )
 

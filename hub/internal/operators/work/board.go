@@ -14,10 +14,10 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/hub/internal/clients/webhook"
 	"github.com/payhub/payhub/hub/internal/execution/places"
 	"github.com/payhub/payhub/hub/internal/execution/submission"
+	"github.com/payhub/payhub/hub/internal/orders/batch"
 	"github.com/payhub/payhub/hub/internal/records/apikeys"
 	"github.com/payhub/payhub/internal/ops"
 )

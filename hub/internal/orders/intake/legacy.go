@@ -10,22 +10,22 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/rules/hooks"
-	"github.com/payhub/payhub/hub/tenant"
-	"github.com/payhub/payhub/internal/legacy"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
+	"github.com/payhub/payhub/internal/phee/observer"
 )
 
-// Legacy is what a flow without legs needs besides the terms. The fields are those of [legacy.Terms].
+// Legacy is what a flow without legs needs besides the terms. The fields are those of [observer.Terms].
 type Legacy struct {
 	PayerCurrency              string
 	FeesOnTop                  bool
 	PayerAccount, PayeeAccount string
 }
 
-func (l Legacy) terms(t payment.Terms) legacy.Terms {
-	return legacy.Terms{
+func (l Legacy) terms(t payment.Terms) observer.Terms {
+	return observer.Terms{
 		TransactionID: t.TransactionID, Tenant: t.Tenant, PayeeTenant: t.PayeeTenant, Payer: t.Payer, Payee: t.Payee, Amount: t.Amount,
 		CorrelationID: t.CorrelationID, RefundOf: t.RefundOf, CreatedBy: t.CreatedBy, CheckPostings: t.Rules != payment.FirstRules,
 		PayerCurrency: l.PayerCurrency, FeesOnTop: l.FeesOnTop, PayerAccount: l.PayerAccount, PayeeAccount: l.PayeeAccount,

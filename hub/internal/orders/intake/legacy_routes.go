@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/flows"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/rules/hooks"
-	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/payment"
 )
 

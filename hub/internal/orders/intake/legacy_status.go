@@ -9,13 +9,13 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/flows/late" //lint:ignore SA1019 This code reads flows without legs.
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/records/refund"
-	"github.com/payhub/payhub/hub/tenant"
-	"github.com/payhub/payhub/internal/legacy"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/entry"
 	"github.com/payhub/payhub/internal/payment/journal"
+	"github.com/payhub/payhub/internal/phee/late" //lint:ignore SA1019 This code reads flows without legs.
+	"github.com/payhub/payhub/internal/phee/observer"
 )
 
 // Seen is the present state of what an order has started. Numbered refunds depend on it, and the APIs show it.
@@ -28,7 +28,7 @@ type Seen struct {
 	View           sdk.InstanceView
 	// One of WithLegs and WithoutLegs is set. A request to pay and a refund's request have no legs.
 	WithLegs    *payment.Payment
-	WithoutLegs *legacy.Payment
+	WithoutLegs *observer.Payment
 }
 
 // Look reads a payment, a refund or a request to pay from the engine; sdk.ErrNotFound if there is none.
@@ -59,10 +59,10 @@ func (s *Service) Look(ctx context.Context, key sdk.OnceKey) (Seen, error) {
 }
 
 func (s *Service) lookWithoutLegs(ctx context.Context, key sdk.OnceKey, view sdk.InstanceView) (_ Seen, err error) {
-	paid := legacy.Of(view)
+	paid := observer.Of(view)
 	status, ended, since := paid.Status(), view.Ended, view.CreatedAt
 	if key.API == journal.APIRequest || key.API == journal.APIRefund {
-		if status, err = s.requestState(ctx, view, legacy.FromVariables(view.Variables, false).Status(), &since); err != nil {
+		if status, err = s.requestState(ctx, view, observer.FromVariables(view.Variables, false).Status(), &since); err != nil {
 			return Seen{}, err
 		}
 		// A request that ended well goes on as the transfer that it started.

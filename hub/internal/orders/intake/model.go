@@ -8,8 +8,8 @@ import (
 	"sync"
 
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/records/register"
-	"github.com/payhub/payhub/hub/tenant"
 )
 
 // The register of a tenant's payment model, and its one entry.

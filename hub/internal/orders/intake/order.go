@@ -9,7 +9,7 @@ import (
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
 	"github.com/payhub/payhub/connectors/sdk/trace"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
 )

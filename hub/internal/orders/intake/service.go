@@ -13,12 +13,12 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/execution/places"
 	"github.com/payhub/payhub/hub/internal/records/archive"
 	"github.com/payhub/payhub/hub/internal/records/refund"
 	"github.com/payhub/payhub/hub/internal/rules/directory"
 	"github.com/payhub/payhub/hub/internal/rules/hooks"
-	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/platform/retry"
 )
 

@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/internal/rules/directory"
-	"github.com/payhub/payhub/hub/tenant"
 )
 
 // resolution is what a tenant's directory says about the names in one file. The zero value resolves nothing. A retry uses that, so

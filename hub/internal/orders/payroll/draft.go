@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/batch"
+	"github.com/payhub/payhub/hub/internal/orders/batch"
 )
 
 // Draft validates an operator's file and holds it for approval. order has the request's CorrelationID, FileName, CreatedBy and ExecuteAt.

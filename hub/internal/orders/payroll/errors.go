@@ -4,7 +4,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/payhub/payhub/hub/batch"
+	"github.com/payhub/payhub/hub/internal/orders/batch"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
 )
 

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/batch"
+	"github.com/payhub/payhub/hub/internal/orders/batch"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/public"
 	"github.com/payhub/payhub/internal/platform/mask"

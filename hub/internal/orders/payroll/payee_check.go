@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/batch"
+	"github.com/payhub/payhub/hub/internal/orders/batch"
 	"github.com/payhub/payhub/internal/platform/retry"
 	"github.com/payhub/payhub/internal/platform/transient"
 )

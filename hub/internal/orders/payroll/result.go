@@ -6,7 +6,7 @@ import (
 	"strconv"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/batch"
+	"github.com/payhub/payhub/hub/internal/orders/batch"
 )
 
 // ResultColumns are those of a result file: the row as it was accepted, and then what has become of it.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/batch"
+	"github.com/payhub/payhub/hub/internal/orders/batch"
 )
 
 // checkOwnBatch keeps a payment client from redirecting a row that two users have approved, or paying one that they have cancelled.

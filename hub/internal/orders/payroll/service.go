@@ -12,13 +12,13 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/batch"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/execution/places"
+	"github.com/payhub/payhub/hub/internal/orders/batch"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/internal/records/archive"
 	"github.com/payhub/payhub/hub/internal/records/batchkey"
 	"github.com/payhub/payhub/hub/internal/records/register"
-	"github.com/payhub/payhub/hub/tenant"
 )
 
 // Dependencies are what a [Service] needs.

@@ -11,10 +11,10 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/batch"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
+	"github.com/payhub/payhub/hub/internal/orders/batch"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/internal/records/register"
-	"github.com/payhub/payhub/hub/tenant"
 )
 
 // failingEngine fails every lookup, and panics at any other call, so a test also fails if a row is stored.

@@ -6,8 +6,8 @@ import (
 	"context"
 
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/records/register"
-	"github.com/payhub/payhub/hub/tenant"
 )
 
 const api = "payer.consent"

@@ -16,8 +16,8 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/payhub/payhub/adapters/ams/wire"
 	"github.com/payhub/payhub/internal/platform/oauth"
+	"github.com/payhub/payhub/internal/wire"
 )
 
 // With these, a file of 10,000 beneficiaries takes five rounds of requests.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 )
 
 // CheckDirectStart reports whether an instance that a client starts at the engine is a payment. Only a [Starter] attaches hooks, so

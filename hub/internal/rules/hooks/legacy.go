@@ -12,8 +12,8 @@ import (
 	"github.com/payhub/payhub/engine/enginepb"
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/tenant"
-	"github.com/payhub/payhub/internal/legacy"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
+	"github.com/payhub/payhub/internal/phee/observer"
 )
 
 // CreateOnce is that of the client, with hooks.
@@ -37,7 +37,7 @@ func (s *Starter) Create(ctx context.Context, processID string, variables any) (
 		return sdk.Instance{}, err
 	}
 	once := sdk.Once{ProcessID: processID, Variables: variables}
-	if terms := legacy.FromVariables(text, false).Terms; terms.Amount.Value != "" {
+	if terms := observer.FromVariables(text, false).Terms; terms.Amount.Value != "" {
 		once.Journal = terms.Journal()
 	}
 	if once, _, err = Attach(s.tenants, once); err != nil {
@@ -52,7 +52,7 @@ func Attach(tenants *tenant.Directory, once sdk.Once) (_ sdk.Once, calls []contr
 	if once.Journal == nil {
 		return once, nil, nil
 	}
-	terms, isPayment := once.Journal.Variables.(legacy.Terms)
+	terms, isPayment := once.Journal.Variables.(observer.Terms)
 	if !isPayment {
 		return once, nil, nil
 	}

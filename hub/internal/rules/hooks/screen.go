@@ -11,7 +11,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/internal/payment"
 )
 

@@ -17,7 +17,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 )
 
 // BindingError means that a payment was not started because its hooks could not run.

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/records/deployed"
-	"github.com/payhub/payhub/hub/tenant"
 )
 
 // CheckWrapper denies a client's start of a process that can make a payment without being a payment flow, while any tenant has a

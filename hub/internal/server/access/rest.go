@@ -8,7 +8,7 @@ import (
 	"github.com/payhub/payhub/engine/gateway/rest"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/hub/internal/operators/backoffice"
-	"github.com/payhub/payhub/hub/ops/enginequery"
+	"github.com/payhub/payhub/hub/internal/operators/enginequery"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/auth/guard"
 	"github.com/payhub/payhub/internal/ops"

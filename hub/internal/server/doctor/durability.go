@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 )
 
 const (

@@ -16,9 +16,9 @@ import (
 	"github.com/payhub/payhub/engine/export"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/exporter/kafka"
-	"github.com/payhub/payhub/exporter/opsstore"
 	"github.com/payhub/payhub/hub/internal/clients/feed"
 	"github.com/payhub/payhub/internal/ops"
+	"github.com/payhub/payhub/internal/ops/opsstore"
 	"github.com/payhub/payhub/internal/platform/mask"
 )
 

@@ -4,8 +4,8 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/payhub/payhub/connectors/gsma/gsmasim"
-	"github.com/payhub/payhub/hub/sim"
+	"github.com/payhub/payhub/internal/sim"
+	"github.com/payhub/payhub/internal/sim/gsmasim"
 )
 
 // GSMA is a simulated provider of mobile money.

@@ -6,8 +6,8 @@ import (
 	"path"
 	"time"
 
-	"github.com/payhub/payhub/connectors/mpesa/mpesasim"
-	"github.com/payhub/payhub/hub/sim"
+	"github.com/payhub/payhub/internal/sim"
+	"github.com/payhub/payhub/internal/sim/mpesasim"
 )
 
 // MPESA is a simulated M-PESA.

@@ -6,7 +6,7 @@ import (
 	"net/http"
 
 	"github.com/payhub/payhub/flows/contract/money"
-	"github.com/payhub/payhub/hub/sim"
+	"github.com/payhub/payhub/internal/sim"
 )
 
 // System is a simulated mobile money provider or account system.

@@ -13,7 +13,7 @@ import (
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/api"
+	"github.com/payhub/payhub/hub/internal/clients/api"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
 	"github.com/prometheus/client_golang/prometheus"

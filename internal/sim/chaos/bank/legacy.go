@@ -2,8 +2,8 @@ package bank
 
 import (
 	"github.com/payhub/payhub/adapters/ams"
-	"github.com/payhub/payhub/adapters/ams/jobs" //lint:ignore SA1019 Flows without legs need these jobs.
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/internal/phee/jobs" //lint:ignore SA1019 Flows without legs need these jobs.
 )
 
 // legacyHandlers serves the ams.* jobs at the bank's ledgers.

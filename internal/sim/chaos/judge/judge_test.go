@@ -13,9 +13,9 @@ import (
 	_ "modernc.org/sqlite" // registers the database/sql driver "sqlite"
 
 	"github.com/payhub/payhub/adapters/ams"
-	"github.com/payhub/payhub/adapters/ams/amssim"
 	"github.com/payhub/payhub/adapters/ams/ledger"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/sim/amssim"
 	"github.com/payhub/payhub/internal/sim/chaos/books"
 	"github.com/payhub/payhub/internal/sim/chaos/history"
 )

@@ -16,11 +16,11 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"github.com/payhub/payhub/hub/signature"
-	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/payment/public"
 	"github.com/payhub/payhub/internal/platform/rejection"
+	"github.com/payhub/payhub/internal/platform/signature"
 )
 
 const (

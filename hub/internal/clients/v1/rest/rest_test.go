@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/hub/signature"
-	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
+	"github.com/payhub/payhub/internal/platform/signature"
 )
 
 func TestTheOpenAPIFileListsEveryCode(t *testing.T) {

@@ -18,10 +18,10 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk/trace"
-	"github.com/payhub/payhub/hub/signature"
-	"github.com/payhub/payhub/hub/tenant"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/internal/platform/httpguard"
 	"github.com/payhub/payhub/internal/platform/rejection"
+	"github.com/payhub/payhub/internal/platform/signature"
 )
 
 // The defaults of a route.

@@ -5,9 +5,9 @@ import (
 	"errors"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/hub/internal/clients/v1/rest"
 	"github.com/payhub/payhub/hub/internal/operators/action"
+	"github.com/payhub/payhub/hub/internal/orders/batch"
 	"github.com/payhub/payhub/internal/auth"
 )
 

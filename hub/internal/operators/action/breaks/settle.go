@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/inbox"
 	"github.com/payhub/payhub/hub/internal/operators/action"
+	"github.com/payhub/payhub/hub/internal/orders/inbox"
 	"github.com/payhub/payhub/hub/internal/records/refund"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/ops"

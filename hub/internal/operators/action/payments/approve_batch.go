@@ -9,8 +9,8 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/batch"
 	"github.com/payhub/payhub/hub/internal/operators/action"
+	"github.com/payhub/payhub/hub/internal/orders/batch"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/payment"
 )

@@ -9,13 +9,13 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/batch"
-	"github.com/payhub/payhub/hub/callback"
 	"github.com/payhub/payhub/hub/internal/operators/action"
-	"github.com/payhub/payhub/internal/legacy"
-	"github.com/payhub/payhub/internal/legacy/current"
+	"github.com/payhub/payhub/hub/internal/orders/batch"
+	"github.com/payhub/payhub/internal/callback"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment/journal"
+	"github.com/payhub/payhub/internal/phee/current"
+	"github.com/payhub/payhub/internal/phee/observer"
 )
 
 // planWithoutLegs checks a decision about a payment of a released flow.
@@ -36,7 +36,7 @@ func planWithoutLegs(t ops.Transfer, view sdk.InstanceView, d Decision) (details
 	case now.State != contract.InDoubt:
 		return details, action.Conflict(onlyInDoubt, "the payment is %s", now.State)
 	case view.Ended && len(view.Journal) > 0:
-		if fact := legacy.Of(view).Contradiction(d.Decision); fact != "" {
+		if fact := observer.Of(view).Contradiction(d.Decision); fact != "" {
 			err = action.Conflict("make the accounts agree with it, then decide the other way", "the decision cannot be %s: %s", d.Decision, fact)
 		}
 		return details, err
@@ -90,7 +90,7 @@ func (k *Kinds) decideEnded(
 		action.Engine
 		action.Extensions
 	}{k.Engine, k.Extensions}
-	p := legacy.Of(view)
+	p := observer.Of(view)
 	if fact := p.Contradiction(a.Decision); fact != "" { // the flow may have gone on while the action waited for approval
 		return action.Failed("the decision cannot be %s: %s", a.Decision, fact), nil
 	}
@@ -98,7 +98,7 @@ func (k *Kinds) decideEnded(
 	decision := contract.OperatorDecision{Decision: a.Decision, Reference: a.Reference, Reason: a.Reason, By: a.By}
 	if decision.Decision != contract.DecideRetry {
 		_, _, err := journals.AppendJournal(ctx,
-			sdk.Append{Instance: view.Key, Name: legacy.EntryDecision + a.ID, Variables: decision, Unique: true})
+			sdk.Append{Instance: view.Key, Name: observer.EntryDecision + a.ID, Variables: decision, Unique: true})
 		if err == nil {
 			err = current.Record(ctx, journals, view.Key)
 		}

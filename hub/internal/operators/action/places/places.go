@@ -6,10 +6,10 @@ import (
 	"log/slog"
 
 	"github.com/payhub/payhub/adapters/ams/ledger"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/execution/places"
 	"github.com/payhub/payhub/hub/internal/execution/submission"
 	"github.com/payhub/payhub/hub/internal/operators/action"
-	"github.com/payhub/payhub/hub/tenant"
 	"github.com/payhub/payhub/internal/ops"
 )
 

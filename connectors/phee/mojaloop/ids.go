@@ -1,6 +1,0 @@
-package mojaloop
-
-import "github.com/payhub/payhub/connectors/phee/shape"
-
-// QuoteID is the id of a transaction's quote: the same for every attempt.
-func QuoteID(transactionID string) string { return shape.ID(transactionID, "quote") }

@@ -1,0 +1,58 @@
+package request
+
+import (
+	"context"
+	"encoding/json"
+	"time"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
+	"github.com/payhub/payhub/hub/internal/orders/starts"
+	"github.com/payhub/payhub/hub/internal/records/archive"
+	"github.com/payhub/payhub/hub/internal/records/refund"
+)
+
+// HandlersOfHub is [HandlersWithArchive] for a hub that applies the tenants' checks.authorizedStarts.
+func HandlersOfHub(engine Engine, tenants *tenant.Directory, old *archive.Archive, authority *starts.Service) []sdk.Handler {
+	s := starter{engine, tenants, refund.New(engine, tenants, old, time.Now)}
+	start := func(ctx context.Context, job sdk.Job[authorizedInput]) sdk.Outcome[starts.TransferAnswer] {
+		in := job.Variables
+		if payer, _ := tenants.Get(in.Request.Tenant); payer.Checks.AuthorizedStarts {
+			if outcome := authority.StartTransfer(ctx, in.transferJob(job.JobInfo)); outcome != nil {
+				return outcome
+			}
+		}
+		return s.start(ctx, sdk.Job[startInput]{JobInfo: job.JobInfo, Variables: in.startInput})
+	}
+	return []sdk.Handler{sdk.Handle(contract.JobTransferStart, start), sdk.Handle(contract.JobRefundCheck, s.checkRefund)}
+}
+
+// authorizedInput has raw variables, because a deployed flow may give their names any value.
+type authorizedInput struct {
+	startInput
+	Origin      json.RawMessage `json:"payhubOrigin"`
+	Consent     json.RawMessage `json:"consent"`
+	Tenant      json.RawMessage `json:"tenantId"`
+	PayeeTenant json.RawMessage `json:"payeeTenantId"`
+	Amount      json.RawMessage `json:"amount"`
+}
+
+func (in authorizedInput) transferJob(info sdk.JobInfo) starts.TransferJob {
+	job := starts.TransferJob{Request: in.Request, Check: in.Refund}
+	job.JobInfo = info
+	read(in.Origin, &job.Origin)
+	var consent contract.Result
+	read(in.Consent, &consent)
+	job.Consented = consent.Outcome == contract.Done
+	job.Asked.Origin = in.TransactionID
+	read(in.Tenant, &job.Asked.Tenant)
+	read(in.PayeeTenant, &job.Asked.PayeeTenant)
+	read(in.Payer, &job.Asked.Payer)
+	read(in.Payee, &job.Asked.Payee)
+	read(in.Amount, &job.Asked.Amount)
+	return job
+}
+
+// read leaves the zero value for a variable of another form, which then proves nothing.
+func read(variable json.RawMessage, into any) { _ = json.Unmarshal(variable, into) }
