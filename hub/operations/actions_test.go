@@ -17,7 +17,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	rails "github.com/payhub/payhub/hub/internal/execution/places"
 	"github.com/payhub/payhub/hub/operations"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment"
 )
 

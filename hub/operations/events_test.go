@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // stream reads events until one has a text in it; it gives that event's id.

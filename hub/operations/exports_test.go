@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // addRequests stores requests to pay of one payer. Each has started one millisecond after the last.

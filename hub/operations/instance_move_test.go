@@ -12,7 +12,7 @@ import (
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/operations"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // withTransfers adds instances of the ready flow local-transfer that stand at steps: the token of the first is 1001, and so on.

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/payhub/payhub/hub/operations"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 func TestAPaymentWithAllThatIsKnown(t *testing.T) {

@@ -17,7 +17,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/operators/action/admin"
 	"github.com/payhub/payhub/hub/internal/operators/action/instances"
 	"github.com/payhub/payhub/hub/internal/operators/backoffice"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // API serves the endpoints. Make one with New.

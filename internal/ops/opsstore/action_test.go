@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/payhub/payhub/engine/record"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // actions follows what an operator does after some records, from the question to a second person's yes and its result.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/payhub/payhub/engine/export"
 	"github.com/payhub/payhub/engine/record"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // Reached returns how far the store was when the exporter acknowledged with this metadata. Earlier releases kept none, which gives zero.

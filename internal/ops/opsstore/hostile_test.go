@@ -7,7 +7,7 @@ import (
 	"reflect"
 	"testing"
 
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // attacks are texts that become something else where they are pasted into a question or a page.

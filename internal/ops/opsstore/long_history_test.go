@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/payhub/payhub/engine/record"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // loop writes an instance with a start event and a number of iterations, each with a result of 200 bytes. Every tenth

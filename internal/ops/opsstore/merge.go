@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/engine/record"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // arrival is a record that came through a topic.

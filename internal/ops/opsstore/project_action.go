@@ -4,7 +4,7 @@ import (
 	"encoding/json"
 
 	"github.com/payhub/payhub/engine/record"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // action is what is new about an action of an operator in this run.

@@ -4,7 +4,7 @@ import (
 	"encoding/json"
 
 	"github.com/payhub/payhub/engine/record"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // batch is what is new about a batch of payments in this run.

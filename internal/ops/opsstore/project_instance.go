@@ -4,7 +4,7 @@ import (
 	"encoding/json"
 
 	"github.com/payhub/payhub/engine/record"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // elementProcess is the type of the element instance that is the process instance itself.

@@ -2,7 +2,7 @@ package opsstore
 
 import (
 	"github.com/payhub/payhub/engine/record"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // migration projects the records of a migration, and reports whether r is one.

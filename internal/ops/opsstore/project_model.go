@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"github.com/payhub/payhub/engine/record"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // model projects decisions, their evaluations, linked resources and deleted processes, and reports whether r is one of these.

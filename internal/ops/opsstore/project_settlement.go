@@ -4,7 +4,7 @@ import (
 	"encoding/json"
 
 	"github.com/payhub/payhub/engine/record"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // settlement is what is new in this run about a flow that makes the books agree after a late success.

@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/engine/record"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // userTask keeps a task's state and its attributes as of the last finished transition, because listeners may deny the current one.

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/payhub/payhub/engine/record"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // The most records that a refill writes in one transaction. Each keeps its log entry in memory.

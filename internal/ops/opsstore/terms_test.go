@@ -4,7 +4,7 @@ import (
 	"context"
 	"testing"
 
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // finder asks a store for one kind of thing by terms, and counts what comes.

@@ -6,7 +6,7 @@ import (
 
 	"github.com/payhub/payhub/engine/export"
 	"github.com/payhub/payhub/engine/record"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // Arrivals stands for the store among the engine's exporters while Kafka fills it. It writes nothing: it acknowledges records when

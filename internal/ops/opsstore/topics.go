@@ -16,7 +16,7 @@ import (
 	"github.com/IBM/sarama"
 
 	"github.com/payhub/payhub/engine/record"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // HeaderSequence is the header of a message that holds the record's number in its chain.

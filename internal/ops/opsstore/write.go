@@ -9,7 +9,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/payhub/payhub/engine/record"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment/entry"
 )
 

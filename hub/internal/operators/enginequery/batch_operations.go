@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/payhub/payhub/engine/gateway/rest"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 var _ rest.BatchQueries = (*Queries)(nil)

@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"github.com/payhub/payhub/engine/gateway/rest"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 var _ rest.HistoryQueries = (*Queries)(nil)

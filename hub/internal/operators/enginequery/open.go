@@ -5,7 +5,7 @@ import (
 	"context"
 
 	"github.com/payhub/payhub/engine/gateway/rest"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 )
 
 // Jobs implements rest.Queries.

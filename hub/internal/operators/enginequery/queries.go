@@ -6,7 +6,7 @@ import (
 	"errors"
 
 	"github.com/payhub/payhub/engine/gateway/rest"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 )

@@ -8,7 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/payhub/payhub/engine/gateway/rest"
 	"github.com/payhub/payhub/hub/internal/operators/enginequery"
-	"github.com/payhub/payhub/hub/ops"
+	"github.com/payhub/payhub/internal/ops"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 )
