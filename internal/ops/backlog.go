@@ -17,7 +17,7 @@ type Backlog struct {
 
 // Backlogs returns the backlog of each place that has one. It decodes at most limit open payments, oldest first, and partial is true
 // if there are more.
-func Backlogs(ctx context.Context, s *Store, limit int, now time.Time) (backlogs map[payment.Place]Backlog, partial bool, err error) {
+func (s *Store) Backlogs(ctx context.Context, limit int, now time.Time) (backlogs map[payment.Place]Backlog, partial bool, err error) {
 	// The "+ 0" keeps the planner from walking all payments in the order of their start.
 	const query = `SELECT facts FROM payments WHERE kind = ? AND state IN (?, ?, ?) AND facts LIKE ?
 		ORDER BY started_at + 0, instance_key LIMIT ?`

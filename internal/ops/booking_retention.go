@@ -4,7 +4,7 @@ import "context"
 
 // forgetBookingTexts removes the rows' descriptions from some of the bookings before a time, and counts those bookings. The amounts and
 // the rules stay, because later days are computed from them.
-func forgetBookingTexts(ctx context.Context, s *Store, before int64) (int, error) {
+func (s *Store) forgetBookingTexts(ctx context.Context, before int64) (int, error) {
 	type expired struct {
 		id, step string
 		booking  Booking

@@ -35,15 +35,15 @@ var requestStatesOf = map[contract.State][]string{
 }
 
 // CallerPayments lists payments together with the refunds and requests to pay that have led to none, newest first.
-func CallerPayments(ctx context.Context, s *Store, f CallerFilter, p Page) (List[Transfer], error) {
+func (s *Store) CallerPayments(ctx context.Context, f CallerFilter, p Page) (List[Transfer], error) {
 	if f.Party != "" || f.CustomersMayBeOthers {
 		return f.pageOfChosenID(ctx, s, p)
 	}
-	return mergedPage(ctx, s, transferList, f.parts(), p)
+	return s.mergedPage(ctx, transferList, f.parts(), p)
 }
 
 // mergedPage returns the newest rows of all parts.
-func mergedPage(ctx context.Context, s *Store, l listing[Transfer], parts []listPart, p Page) (List[Transfer], error) {
+func (s *Store) mergedPage(ctx context.Context, l listing[Transfer], parts []listPart, p Page) (List[Transfer], error) {
 	var page List[Transfer]
 	more := false
 	for _, part := range parts {
@@ -149,7 +149,7 @@ func (f CallerFilter) unnamedOfCustomers(ctx context.Context, s *Store) (conditi
 func (f CallerFilter) namedOfCustomers(ctx context.Context, s *Store) (condition, error) {
 	const sample, frequent = 5_000, 5
 	filter := f.ofKind(kindTransfer)
-	names, err := namesInUse(ctx, s, namesOfCustomers(f.Customers))
+	names, err := s.namesInUse(ctx, namesOfCustomers(f.Customers))
 	if err != nil {
 		return condition{}, err
 	}

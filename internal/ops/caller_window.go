@@ -48,7 +48,7 @@ func (f CallerFilter) pageOfChosenID(ctx context.Context, s *Store, p Page) (Lis
 	if own.Party = ""; own.CustomersMayBeOthers {
 		own.Customers = nil
 	}
-	candidates, err := mergedPage(forAllTenants(ctx), s, positions, own.parts(), Page{Limit: mostRows, After: p.After})
+	candidates, err := s.mergedPage(forAllTenants(ctx), positions, own.parts(), Page{Limit: mostRows, After: p.After})
 	if err != nil {
 		return List[Transfer]{}, err
 	}
@@ -67,7 +67,7 @@ func (f CallerFilter) pageWithin(ctx context.Context, s *Store, w window, p Page
 	if f.Party == "" {
 		parts[1] = f.allOfKind(kindRequest) // The row of a refund's request has no parties.
 	}
-	page, err = mergedPage(ctx, s, transferList, parts, p)
+	page, err = s.mergedPage(ctx, transferList, parts, p)
 	if err != nil || w.Next == "" {
 		return page, false, err
 	}

@@ -9,20 +9,20 @@ import "context"
 type Row = row
 
 // Each visits the rows of a query, within the tenants of the context.
-func Each(ctx context.Context, s *Store, query string, args []any, visit func(Row) error) error {
+func (s *Store) Each(ctx context.Context, query string, args []any, visit func(Row) error) error {
 	return s.each(ctx, query, args, visit)
 }
 
 // One visits the first row of a query, within the tenants of the context. It returns ErrNotFound if there is none.
-func One(ctx context.Context, s *Store, query string, args []any, visit func(Row) error) error {
+func (s *Store) One(ctx context.Context, query string, args []any, visit func(Row) error) error {
 	return s.one(ctx, query, args, visit)
 }
 
-// Tx is a transaction. After an error it does nothing more, and [Update] returns that error.
+// Tx is a transaction. After an error it does nothing more, and [Store.Update] returns that error.
 type Tx struct{ transaction *transaction }
 
 // Update runs write in a transaction, and commits all of it or nothing.
-func Update(ctx context.Context, s *Store, write func(Tx)) error {
+func (s *Store) Update(ctx context.Context, write func(Tx)) error {
 	return s.update(ctx, func(t *transaction) { write(Tx{t}) })
 }
 

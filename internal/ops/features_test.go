@@ -14,7 +14,7 @@ func TestAFeatureRunsItsOwnSQL(t *testing.T) {
 	var jobType string
 	scan := func(r ops.Row) error { return r.Scan(&jobType) }
 
-	err := ops.Update(t.Context(), store, func(tx ops.Tx) {
+	err := store.Update(t.Context(), func(tx ops.Tx) {
 		tx.Exec(rename, "written")
 		tx.Each(query, []any{8}, scan)
 	})
@@ -22,17 +22,17 @@ func TestAFeatureRunsItsOwnSQL(t *testing.T) {
 		t.Fatalf("a transaction read %q after its own write: %v", jobType, err)
 	}
 
-	err = ops.Update(t.Context(), store, func(tx ops.Tx) {
+	err = store.Update(t.Context(), func(tx ops.Tx) {
 		tx.Exec(rename, "rolled back")
 		tx.Exec("DELETE FROM no_such_table")
 	})
 	if err == nil {
 		t.Error("a transaction with an invalid statement was committed")
 	}
-	if err := ops.Each(t.Context(), store, query, []any{8}, scan); err != nil || jobType != "written" {
+	if err := store.Each(t.Context(), query, []any{8}, scan); err != nil || jobType != "written" {
 		t.Errorf("the type is %q after a failed transaction: %v", jobType, err)
 	}
-	if err := ops.One(t.Context(), store, query, []any{404}, scan); !errors.Is(err, ops.ErrNotFound) {
+	if err := store.One(t.Context(), query, []any{404}, scan); !errors.Is(err, ops.ErrNotFound) {
 		t.Errorf("a query without rows returned %v", err)
 	}
 }

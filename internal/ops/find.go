@@ -120,7 +120,7 @@ func instancesOfBatchOperations(ctx context.Context, q *query, _ condition, term
 
 // Instances lists the process instances that terms want, without their steps.
 func (f Finder) Instances(ctx context.Context, t Terms, p Page) (List[Instance], error) {
-	return findInstances(ctx, f.store, instanceFields, t, p)
+	return f.store.findInstances(ctx, instanceFields, t, p)
 }
 
 var jobFields = fields{

@@ -40,11 +40,11 @@ type Outcomes struct {
 	P99 int64 `json:"p99Millis"`
 }
 
-// outcomesSample bounds the ended instances, and the running ones, that [OutcomesOf] reads. Its cost must not grow with history.
+// outcomesSample bounds the ended instances, and the running ones, that [Store.OutcomesOf] reads. Its cost must not grow with history.
 const outcomesSample = 1000
 
 // OutcomesOf summarises the payments of a process definition, within the tenants of the context.
-func OutcomesOf(ctx context.Context, s *Store, definition int64) (Outcomes, error) {
+func (s *Store) OutcomesOf(ctx context.Context, definition int64) (Outcomes, error) {
 	o := Outcomes{States: map[string]int{}, Codes: map[string]int{}}
 	var durations []int64
 	for _, state := range []string{"state = 0", "state <> 0"} {

@@ -8,7 +8,7 @@ import (
 
 // GrantsOf returns the name of the grant that has paid each of a tenant's payments, or that a correction among them draws on. Any other
 // payment is left out.
-func GrantsOf(ctx context.Context, s *Store, tenant string, ids []string) (map[string]string, error) {
+func (s *Store) GrantsOf(ctx context.Context, tenant string, ids []string) (map[string]string, error) {
 	grants := map[string]string{}
 	corrections := map[string]string{} // the id of each one's original
 	note := func(r *PaymentRecord) error {

@@ -46,7 +46,7 @@ func (s *Store) completeIndexes() {
 }
 
 // SchemaWork returns since when this node has waited for a migration, and for the indexes that follow it. Each is zero if it does not.
-func SchemaWork(s *Store) (migratingSince, indexingSince time.Time) {
+func (s *Store) SchemaWork() (migratingSince, indexingSince time.Time) {
 	return timeUnlessZero(s.began.migration.Load()), timeUnlessZero(s.began.indexing.Load())
 }
 

@@ -74,7 +74,7 @@ func (s *Store) Instances(ctx context.Context, f InstanceFilter, p Page) (List[I
 		return List[Instance]{}, fmt.Errorf("%w: an instance's state is ACTIVE, INCIDENT, COMPLETED or TERMINATED, not %q", ErrFilter, f.State)
 	}
 	terms = slices.DeleteFunc(terms, func(t Term) bool { return t.Values[0] == "" || t.Values[0] == int64(0) })
-	return findInstances(ctx, s, listedInstanceFields, Terms{All: terms}, p)
+	return s.findInstances(ctx, listedInstanceFields, Terms{All: terms}, p)
 }
 
 // listedInstanceFields has endedAt, which sorts the active instances first. endDate sorts them last.
@@ -99,7 +99,7 @@ var (
 	}
 )
 
-func findInstances(ctx context.Context, s *Store, f fields, t Terms, p Page) (List[Instance], error) {
+func (s *Store) findInstances(ctx context.Context, f fields, t Terms, p Page) (List[Instance], error) {
 	l, isByStart := instanceList, p.Sort == "startDate"
 	if !isByStart || slices.ContainsFunc(versionFields, t.mentions) { // Otherwise, instances_process serves a filter by the flow.
 		l.groupings = instanceGroupings

@@ -14,7 +14,7 @@ const namedOnServer = `SELECT wanted FROM json_array_elements_text(?::json) AS w
 
 // lacksNames reports whether the store certainly has no payment under these names. Each new payment asks for ids that are almost
 // never there, and planning the whole query would cost several times as much as running it.
-func lacksNames(ctx context.Context, s *Store, names []string) (bool, error) {
+func (s *Store) lacksNames(ctx context.Context, names []string) (bool, error) {
 	if slices.ContainsFunc(names, func(name string) bool { return storable(name) != name }) {
 		return false, nil
 	}

@@ -29,7 +29,7 @@ func TestConcurrentQueriesForNamesGetTheirOwnResultsOnPostgreSQL(t *testing.T) {
 	var running sync.WaitGroup
 	for n := range callers {
 		running.Go(func() {
-			lacks, err := lacksNames(t.Context(), store, []string{"new", fmt.Sprint(`"id\`, n)})
+			lacks, err := store.lacksNames(t.Context(), []string{"new", fmt.Sprint(`"id\`, n)})
 			if isKnown := n%3 == 0; err != nil || lacks == isKnown {
 				t.Errorf("the store lacks name %d: %t, %v", n, lacks, err)
 			}

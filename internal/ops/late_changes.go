@@ -4,7 +4,7 @@ import "context"
 
 // ReadLateChanges returns when the payments that changed after their end did so last, by instance key. It leaves out changes before
 // since. Times are ms since the epoch.
-func ReadLateChanges(ctx context.Context, s *Store, since int64) (map[int64]int64, error) {
+func (s *Store) ReadLateChanges(ctx context.Context, since int64) (map[int64]int64, error) {
 	changes := map[int64]int64{}
 	const query = "SELECT instance_key, changed_at FROM payments WHERE late <> '' AND changed_at >= ?"
 	err := s.each(ctx, query, []any{since}, func(r row) error {

@@ -8,14 +8,14 @@ import (
 )
 
 // AddLateReturns completes payments with the returns that were booked after they had left the engine. Their own journals lack those.
-func AddLateReturns(ctx context.Context, s *Store, transfers ...*Transfer) error {
+func (s *Store) AddLateReturns(ctx context.Context, transfers ...*Transfer) error {
 	var ids []string
 	for _, t := range transfers {
 		if mayBeReturned(t) {
 			ids = append(ids, t.TransactionID)
 		}
 	}
-	returns, err := ReturnsOf(ctx, s, ids...)
+	returns, err := s.ReturnsOf(ctx, ids...)
 	if err != nil {
 		return err
 	}
@@ -39,7 +39,7 @@ func mayBeReturned(t *Transfer) bool {
 }
 
 // ReturnsOf finds the payments that book returns, oldest first, by the id of what was returned.
-func ReturnsOf(ctx context.Context, s *Store, ids ...string) (map[string][]*payment.Payment, error) {
+func (s *Store) ReturnsOf(ctx context.Context, ids ...string) (map[string][]*payment.Payment, error) {
 	if len(ids) == 0 {
 		return nil, nil
 	}

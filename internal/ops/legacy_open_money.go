@@ -15,7 +15,7 @@ const (
 )
 
 // backfillMoney fills the columns of those rows and of their draws. Each reader calls it first, so older nodes may write at any time.
-func backfillMoney(ctx context.Context, s *Store) error {
+func (s *Store) backfillMoney(ctx context.Context) error {
 	ctx = forAllTenants(ctx)
 	for {
 		rows, err := s.transfersWhere(ctx, lacksMoneyColumns+" ORDER BY started_at"+limitClause(backfillStep), nil)
@@ -23,7 +23,7 @@ func backfillMoney(ctx context.Context, s *Store) error {
 			return err
 		}
 		for _, t := range slices.Clone(rows) {
-			draws, err := RefundsOf(ctx, s, t.TransactionID)
+			draws, err := s.RefundsOf(ctx, t.TransactionID)
 			if err != nil {
 				return err
 			}
@@ -43,19 +43,19 @@ func backfillMoney(ctx context.Context, s *Store) error {
 }
 
 // lineageOfID is for the released functions that take an id. Its lineage is nil if no payment with legs has the id.
-func lineageOfID(ctx context.Context, s *Store, id string) (storedLineage, error) {
-	found, err := TransfersByID(ctx, s, id)
+func (s *Store) lineageOfID(ctx context.Context, id string) (storedLineage, error) {
+	found, err := s.TransfersByID(ctx, id)
 	for _, t := range found {
 		if t.Payment != nil && len(t.Payment.Legs) > 0 {
-			return loadLineage(ctx, s, t.Payment)
+			return s.loadLineage(ctx, t.Payment)
 		}
 	}
 	return storedLineage{}, err
 }
 
 // Draws returns the payments that have drawn on one and are not ABORTED, and those that have drawn on its assignments and corrections.
-func Draws(ctx context.Context, s *Store, id string) (all []Transfer, _ error) {
-	l, err := lineageOfID(ctx, s, id)
+func (s *Store) Draws(ctx context.Context, id string) (all []Transfer, _ error) {
+	l, err := s.lineageOfID(ctx, id)
 	if err != nil || l.Lineage == nil {
 		return nil, err
 	}
@@ -70,8 +70,8 @@ func Draws(ctx context.Context, s *Store, id string) (all []Transfer, _ error) {
 }
 
 // Corrected returns the minor units that corrections, and reversals that have followed their money, have taken from a payment's payee.
-func Corrected(ctx context.Context, s *Store, id string) (minor int64, err error) {
-	l, err := lineageOfID(ctx, s, id)
+func (s *Store) Corrected(ctx context.Context, id string) (minor int64, err error) {
+	l, err := s.lineageOfID(ctx, id)
 	if err != nil || l.Lineage == nil {
 		return 0, err
 	}

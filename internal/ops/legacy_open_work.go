@@ -7,7 +7,7 @@ import "context"
 // Deprecated: Use [OpenWork.SuspenseRows].
 func (o OpenWork) Suspense(ctx context.Context) (w WorkCount, err error) {
 	for page := (Page{Limit: mostRows}); ; {
-		open, err := OpenSuspense(ctx, o.store, Period{}, page)
+		open, err := o.store.OpenSuspense(ctx, Period{}, page)
 		for _, t := range open.Items {
 			w.Add(t.StartedAt)
 		}

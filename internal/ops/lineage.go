@@ -15,12 +15,12 @@ type storedLineage struct {
 }
 
 // loadLineage reads the rows of all tenants, because another tenant's refund takes money too.
-func loadLineage(ctx context.Context, s *Store, p *payment.Payment) (storedLineage, error) {
-	return loadLineageWithin(ctx, s, p, Period{})
+func (s *Store) loadLineage(ctx context.Context, p *payment.Payment) (storedLineage, error) {
+	return s.loadLineageWithin(ctx, p, Period{})
 }
 
 // loadLineageWithin leaves out the later payments that have started outside a period.
-func loadLineageWithin(ctx context.Context, s *Store, p *payment.Payment, started Period) (storedLineage, error) {
+func (s *Store) loadLineageWithin(ctx context.Context, p *payment.Payment, started Period) (storedLineage, error) {
 	source := lineageSource{ctx: forAllTenants(ctx), store: s, started: started, rows: map[string]Transfer{}}
 	l, err := lineage.Load(p, source)
 	return storedLineage{l, source.rows}, err

@@ -7,7 +7,7 @@ import (
 
 // Skip moves a partition from one position to a later one without their records, and adds those that are lost to the count of
 // [TopicProgress.Missing]. Its errors are those of [Store.Apply].
-func Skip(ctx context.Context, s *Store, partition int32, after int64, through Progress, missing int64) error {
+func (s *Store) Skip(ctx context.Context, partition int32, after int64, through Progress, missing int64) error {
 	err := s.update(ctx, func(t *transaction) {
 		t.claim(&Changes{Partition: partition, After: after, Progress: through})
 		t.exec(`INSERT INTO chains (partition, sequence, missing) VALUES (?, 0, ?)

@@ -90,10 +90,10 @@ type moneyStep struct {
 }
 
 // ReadMoney returns the money of the context's tenants up to now. Its periods and steps are those of the volumes.
-func ReadMoney(ctx context.Context, s *Store, period string, now time.Time) (MoneyFlow, error) {
+func (s *Store) ReadMoney(ctx context.Context, period string, now time.Time) (MoneyFlow, error) {
 	// Whether a step is complete is known only for all tenants together, and a tenant's view lacks the payments that pay it only a fee.
 	unlimited := context.WithValue(ctx, tenantsKey{}, nil)
-	flow, steps, err := moneyStepsOf(unlimited, s, period, now)
+	flow, steps, err := s.moneyStepsOf(unlimited, period, now)
 	if err != nil {
 		return MoneyFlow{}, err
 	}
@@ -129,20 +129,20 @@ func ReadMoney(ctx context.Context, s *Store, period string, now time.Time) (Mon
 }
 
 // moneyStepsOf returns the steps of a period, and a MoneyFlow that has only their start and length.
-func moneyStepsOf(ctx context.Context, s *Store, period string, now time.Time) (MoneyFlow, []moneyStep, error) {
+func (s *Store) moneyStepsOf(ctx context.Context, period string, now time.Time) (MoneyFlow, []moneyStep, error) {
 	if period == shortPeriod {
-		return shortMoneySteps(ctx, s, now)
+		return s.shortMoneySteps(ctx, now)
 	}
 	first, step, n, err := stepsOfPeriod(period, now)
 	if err != nil {
 		return MoneyFlow{}, nil, err
 	}
-	steps, err := readMoneySteps(ctx, s, first, step, n)
+	steps, err := s.readMoneySteps(ctx, first, step, n)
 	return MoneyFlow{From: first * 60_000, Step: step * 60_000}, steps, err
 }
 
 // readMoneySteps reads the sums and both counts in one statement, so that they are of the same moment.
-func readMoneySteps(ctx context.Context, s *Store, first, step, n int64) ([]moneyStep, error) {
+func (s *Store) readMoneySteps(ctx context.Context, first, step, n int64) ([]moneyStep, error) {
 	const query = `SELECT (minute - ?) / ?, tenant, currency, state, part, CAST(sum(value) AS BIGINT) FROM tenant_volumes
 		WHERE minute >= ? AND minute < ? AND state IN ('` + moneyIn + `', '` + moneyOut + `', '` + moneyCounted + `') GROUP BY 1, 2, 3, 4, 5
 		UNION ALL SELECT (minute - ?) / ?, '', '', state, part, CAST(sum(value) AS BIGINT) FROM volumes

@@ -19,13 +19,13 @@ type Debt struct {
 }
 
 // LineageOf loads what has followed from a payment with legs. It lags the engine, and lacks the draws that have not started.
-func LineageOf(ctx context.Context, s *Store, p *payment.Payment) (*lineage.Lineage, error) {
-	l, err := loadLineage(ctx, s, p)
+func (s *Store) LineageOf(ctx context.Context, p *payment.Payment) (*lineage.Lineage, error) {
+	l, err := s.loadLineage(ctx, p)
 	return l.Lineage, err
 }
 
 // AllPaymentsNamed lists the payments with legs that are found by a name, oldest first, however many they are.
-func AllPaymentsNamed(ctx context.Context, s *Store, name string) (all []*payment.Payment, _ error) {
+func (s *Store) AllPaymentsNamed(ctx context.Context, name string) (all []*payment.Payment, _ error) {
 	rows, err := lineageSource{ctx: forAllTenants(ctx), store: s}.named(name)
 	for _, t := range rows {
 		all = append(all, t.Payment)
@@ -34,7 +34,7 @@ func AllPaymentsNamed(ctx context.Context, s *Store, name string) (all []*paymen
 }
 
 // CorrectedAmong has those of some ids whose payments an assignment or a correction has drawn on.
-func CorrectedAmong(ctx context.Context, s *Store, ids []string) (map[string]bool, error) {
+func (s *Store) CorrectedAmong(ctx context.Context, ids []string) (map[string]bool, error) {
 	found := map[string]bool{}
 	if len(ids) == 0 {
 		return found, nil
@@ -48,8 +48,8 @@ func CorrectedAmong(ctx context.Context, s *Store, ids []string) (map[string]boo
 }
 
 // Debts lists the receivables that the hub still collects, oldest first.
-func Debts(ctx context.Context, s *Store) (all []Debt, _ error) {
-	if err := backfillMoney(ctx, s); err != nil {
+func (s *Store) Debts(ctx context.Context) (all []Debt, _ error) {
+	if err := s.backfillMoney(ctx); err != nil {
 		return nil, err
 	}
 	// Every node polls this. For <> '', PostgreSQL would read all payments until it has statistics of the column.
@@ -68,7 +68,7 @@ func Debts(ctx context.Context, s *Store) (all []Debt, _ error) {
 }
 
 // EachWithRunningFlow visits the COMMITTED payments with legs whose flow has not ended, each with the key of its instance.
-func EachWithRunningFlow(ctx context.Context, s *Store, visit func(*payment.Payment, int64)) error {
+func (s *Store) EachWithRunningFlow(ctx context.Context, visit func(*payment.Payment, int64)) error {
 	// The concatenation keeps the planner from reading all COMMITTED payments.
 	const running = "instance_key IN (SELECT key FROM instances WHERE state = 0 AND key + 0 > ?) AND state || '' = 'COMMITTED' " +
 		"ORDER BY instance_key + 0"
@@ -89,7 +89,7 @@ func EachWithRunningFlow(ctx context.Context, s *Store, visit func(*payment.Paym
 }
 
 // Disputed has the ids of a tenant's payments to which a statement gives another state, while that break is open.
-func Disputed(ctx context.Context, s *Store, tenant string) (map[string]bool, error) {
+func (s *Store) Disputed(ctx context.Context, tenant string) (map[string]bool, error) {
 	const query = "SELECT transaction_id FROM break_cases WHERE state = 'OPEN' AND tenant = ? AND source = 'statement' AND kind = ?"
 	return s.setOf(ctx, query, tenant, string(BreakDifferentState))
 }

@@ -47,7 +47,7 @@ func checkMoneyOfEarlierRelease(t *testing.T, s *Store) {
 	}
 	check := func(tenant, want string) {
 		t.Helper()
-		flow, err := ReadMoney(WithTenants(t.Context(), []string{tenant}), s, "1h", now)
+		flow, err := s.ReadMoney(WithTenants(t.Context(), []string{tenant}), "1h", now)
 		got := fmt.Sprint(flow.Unknown)
 		for _, c := range flow.Currencies {
 			got += fmt.Sprintf(" %s in %q out %q, last %s", c.Currency, c.In.Total, c.Out.Total, c.Out.Steps[11])

@@ -51,7 +51,7 @@ func nameList(names []string) string {
 }
 
 // namesInUse returns those of some names that a payment of any tenant has.
-func namesInUse(ctx context.Context, s *Store, names []string) (used []string, err error) {
+func (s *Store) namesInUse(ctx context.Context, names []string) (used []string, err error) {
 	if len(names) == 0 {
 		return nil, nil
 	}

@@ -26,8 +26,8 @@ type OpenAmount struct {
 
 // OpenAmountsAt lists a tenant's suspense and receivables, oldest first. Like a day's journal, it counts only the payments that have
 // started before a time, in ms since the epoch. So it also has the amounts that were settled later, until retention deletes them.
-func OpenAmountsAt(ctx context.Context, s *Store, tenant string, before int64) (open []OpenAmount, err error) {
-	if err := backfillMoney(ctx, s); err != nil {
+func (s *Store) OpenAmountsAt(ctx context.Context, tenant string, before int64) (open []OpenAmount, err error) {
+	if err := s.backfillMoney(ctx); err != nil {
 		return nil, err
 	}
 	ctx, started := WithTenants(ctx, []string{tenant}), Period{To: before}
@@ -39,7 +39,7 @@ func OpenAmountsAt(ctx context.Context, s *Store, tenant string, before int64) (
 			if t.Payment == nil {
 				return nil
 			}
-			l, err := loadLineageWithin(ctx, s, t.Payment, started)
+			l, err := s.loadLineageWithin(ctx, t.Payment, started)
 			if err != nil {
 				return err
 			}

@@ -78,7 +78,7 @@ func (o openMoney[T]) of(ctx context.Context, t Transfer) ([]T, error) {
 	if t.Payment == nil { // Without legs it has no money, whatever its columns say.
 		return nil, nil
 	}
-	l, err := loadLineage(ctx, o.store, t.Payment)
+	l, err := o.store.loadLineage(ctx, t.Payment)
 	if err != nil {
 		return nil, err
 	}
@@ -88,7 +88,7 @@ func (o openMoney[T]) of(ctx context.Context, t Transfer) ([]T, error) {
 // list returns the items of the payments of a period, oldest first. A page may be short before the last one.
 func (o openMoney[T]) list(ctx context.Context, started Period, p Page) (List[T], error) {
 	open := List[T]{Items: []T{}}
-	if err := backfillMoney(ctx, o.store); err != nil {
+	if err := o.store.backfillMoney(ctx); err != nil {
 		return open, err
 	}
 	for p.Ascending = true; ; p.After = open.Next {
@@ -114,7 +114,7 @@ func (o openMoney[T]) list(ctx context.Context, started Period, p Page) (List[T]
 
 // rows returns a page of the list of work, with a row for each payment that has items. args are those of the candidates' condition.
 func (o openMoney[T]) rows(ctx context.Context, p WorkPage, args ...any) (open []WorkRow[[]T], _ error) {
-	if err := backfillMoney(ctx, o.store); err != nil {
+	if err := o.store.backfillMoney(ctx); err != nil {
 		return nil, err
 	}
 	for {
@@ -141,7 +141,7 @@ func (o openMoney[T]) rows(ctx context.Context, p WorkPage, args ...any) (open [
 }
 
 // keptOpen returns a JSON array of the instances that must outlive the retention: the open items from before a time, with their lineages.
-func keptOpen(ctx context.Context, s *Store, before int64) (string, error) {
+func (s *Store) keptOpen(ctx context.Context, before int64) (string, error) {
 	var keys []string
 	for _, candidates := range []string{maySuspend, mayOwe} {
 		for page := (Page{Limit: mostRows}); ; {

@@ -55,7 +55,7 @@ func (s *Store) outline(ctx context.Context, definition int64) (*outline, error)
 }
 
 // ElementNames returns the names of a model's elements by their ids. The result must not be changed.
-func ElementNames(ctx context.Context, s *Store, definition int64) (map[string]string, error) {
+func (s *Store) ElementNames(ctx context.Context, definition int64) (map[string]string, error) {
 	o, err := s.outline(ctx, definition)
 	if err != nil {
 		return nil, err

@@ -94,7 +94,7 @@ func (s *Store) rates(ctx context.Context, now int64, o *Overview) error {
 		o.Minutes[i].At = (first + int64(i)) * 60_000
 	}
 	if _, limited := tenantsOf(ctx); limited {
-		return tenantRates(ctx, s, now, o)
+		return s.tenantRates(ctx, now, o)
 	}
 	classes := map[int64]int64{}
 	err := s.each(ctx, "SELECT minute, measure, CAST(sum(count) AS BIGINT) FROM rates WHERE minute >= ? AND minute <= ? GROUP BY minute, measure", []any{first, minuteOf(now)}, func(r row) error {

@@ -111,7 +111,7 @@ func (o ownedTable) narrow(ctx context.Context, s *Store, t Terms, mayWalk bool)
 			return t, err
 		}
 	}
-	keys, areFew, err := ownInstances(ctx, s, o.mostInstances)
+	keys, areFew, err := s.ownInstances(ctx, o.mostInstances)
 	if areFew {
 		list, _ := json.Marshal(append([]any{}, keys...)) // Numbers always have a JSON form.
 		t.scope = condition{text: []string{o.instanceKey + s.amongKeys()}, args: []any{string(list)}}

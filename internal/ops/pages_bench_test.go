@@ -108,7 +108,7 @@ func consolePages(ctx context.Context, s *Store) map[string]func() error {
 		return func() error { return errorOf(s.Transfers(ctx, f, Page{})) }
 	}
 	caller := func(f CallerFilter) func() error {
-		return func() error { return errorOf(CallerPayments(forAllTenants(ctx), s, f, Page{})) }
+		return func() error { return errorOf(s.CallerPayments(forAllTenants(ctx), f, Page{})) }
 	}
 	tasks := func(ended Operator, p Page) func() error {
 		return func() error { return errorOf(find.UserTasks(ctx, where("state", ended, "COMPLETED", "CANCELED"), p)) }
@@ -136,13 +136,13 @@ func consolePages(ctx context.Context, s *Store) map[string]func() error {
 		"search receipt":          func() error { return errorOf(s.Search(ctx, "qk1500002")) },
 		"search amount":           func() error { return errorOf(s.Search(ctx, "USD 1.00")) },
 		"search SMS":              func() error { return errorOf(s.Search(ctx, "QK1500002 Confirmed. USD1.00 received from 254708374149")) },
-		"money":                   func() error { return errorOf(ReadMoney(ctx, s, "30d", time.Now())) },
-		"suspense":                func() error { return errorOf(OpenSuspense(ctx, s, Period{}, Page{})) },
+		"money":                   func() error { return errorOf(s.ReadMoney(ctx, "30d", time.Now())) },
+		"suspense":                func() error { return errorOf(s.OpenSuspense(ctx, Period{}, Page{})) },
 		"instances": func() error {
 			return errorOf(s.Instances(ctx, InstanceFilter{State: "ACTIVE", ProcessID: "pay"}, Page{}))
 		},
 		"incidents": func() error { return errorOf(s.Incidents(ctx, IncidentFilter{}, Page{})) },
-		"places":    func() error { return errorOf(OpenByRail(ctx, s)) },
+		"places":    func() error { return errorOf(s.OpenByRail(ctx)) },
 		"events":    func() error { return errorOf(NewJournal(s).Recent(ctx, time.Now().UnixMilli())) },
 	}
 }

@@ -15,7 +15,7 @@ import (
 // outlives the engine's, and may be slightly behind it. Its terms lack the callback token.
 //
 // A payment with legs is the fold of its journal. That of a released flow is translated from its variables, and has Inferred set.
-func ReadPayment(ctx context.Context, s *Store, tenant, transactionID string) (p *payment.Payment, instance int64, err error) {
+func (s *Store) ReadPayment(ctx context.Context, tenant, transactionID string) (p *payment.Payment, instance int64, err error) {
 	const query = `SELECT instance_key, state, reason, code, started_at, ended_at, facts FROM payments
 		WHERE kind = ? AND transaction_id = ? AND ` + paymentOwner + ` = ?
 		AND instance_key IN (SELECT instance_key FROM payment_names WHERE name = ?) ORDER BY started_at DESC, instance_key DESC LIMIT 1`

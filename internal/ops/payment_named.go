@@ -11,7 +11,7 @@ import (
 const maxNamed = 200
 
 // PaymentsNamed returns the payments with legs that are found by a reference. It returns none if the text is too common to be one.
-func PaymentsNamed(ctx context.Context, s *Store, reference string) (payments []*payment.Payment, err error) {
+func (s *Store) PaymentsNamed(ctx context.Context, reference string) (payments []*payment.Payment, err error) {
 	const condition = "instance_key IN (SELECT instance_key FROM payment_names WHERE name = ? LIMIT ?)"
 	named, err := s.transfersWhere(ctx, condition, []any{storable(reference), maxNamed})
 	if err != nil || len(named) == maxNamed {

@@ -91,7 +91,7 @@ func TestCostsOnPostgreSQL(t *testing.T) {
 func paymentsOf(t *testing.T, s *Store, pageSize int, customers ...string) (n int) {
 	t.Helper()
 	for page := (Page{Limit: pageSize}); ; {
-		found, err := CallerPayments(t.Context(), s, CallerFilter{Tenant: "green", Customers: customers}, page)
+		found, err := s.CallerPayments(t.Context(), CallerFilter{Tenant: "green", Customers: customers}, page)
 		mustSucceed(t, err)
 		if n, page.After = n+len(found.Items), found.Next; found.Next == "" {
 			return n
@@ -158,7 +158,7 @@ func checkTenantRates(t *testing.T, s *Store) {
 				t.Errorf("%s: %s has started %d payments, want %d", when, tenant, got, want)
 			}
 		}
-		if complete, err := hasAllTenantRates(t.Context(), s, minuteOf(at), minuteOf(at)); complete != counted || err != nil {
+		if complete, err := s.hasAllTenantRates(t.Context(), minuteOf(at), minuteOf(at)); complete != counted || err != nil {
 			t.Errorf("%s: the counts are used: %v (%v)", when, complete, err)
 		}
 	}
@@ -216,7 +216,7 @@ func TestAnIDThatIsBusyAtAnotherTenantIsListedInWindows(t *testing.T) {
 	} {
 		var pages [][]int64
 		for page := (Page{Limit: 4}); len(pages) == 0 || page.After != ""; {
-			found, err := CallerPayments(t.Context(), s, f, page)
+			found, err := s.CallerPayments(t.Context(), f, page)
 			mustSucceed(t, err)
 			var keys []int64
 			for _, row := range found.Items {

@@ -11,7 +11,7 @@ import (
 type OpenCount struct{ Open, InDoubt int }
 
 // OpenByRail counts the payments with legs that are not final, by the rails that they are on.
-func OpenByRail(ctx context.Context, s *Store) (map[payment.Place]OpenCount, error) {
+func (s *Store) OpenByRail(ctx context.Context) (map[payment.Place]OpenCount, error) {
 	// The payments of a group are on the same rails, so one of them is read.
 	const query = `SELECT max(facts), state, count(*) FROM payments WHERE kind = ? AND state IN (?, ?, ?) AND facts LIKE ?
 		GROUP BY tenant, payee_tenant, payer_fsp, payee_fsp, state`

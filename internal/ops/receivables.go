@@ -28,13 +28,13 @@ type Receivable struct {
 }
 
 // OpenReceivables lists the receivables of the payments of a period, oldest first. A page may be short before the last one.
-func OpenReceivables(ctx context.Context, s *Store, started Period, p Page) (List[Receivable], error) {
+func (s *Store) OpenReceivables(ctx context.Context, started Period, p Page) (List[Receivable], error) {
 	return openMoney[Receivable]{s, mayOwe, receivablesOf}.list(ctx, started, p)
 }
 
 // DebtInCollection returns the oldest receivable that the hub still collects from an account, or [ErrNotFound].
-func DebtInCollection(ctx context.Context, s *Store, tenant, account string) (debt Receivable, err error) {
-	debts, err := Debts(ctx, s)
+func (s *Store) DebtInCollection(ctx context.Context, tenant, account string) (debt Receivable, err error) {
+	debts, err := s.Debts(ctx)
 	for _, d := range debts {
 		if d.Tenant != tenant || d.Account != account {
 			continue

@@ -6,11 +6,11 @@ import (
 )
 
 // TransfersByID returns the payments and requests that have one of some transaction ids, oldest first and without their steps.
-func TransfersByID(ctx context.Context, s *Store, ids ...string) ([]Transfer, error) {
+func (s *Store) TransfersByID(ctx context.Context, ids ...string) ([]Transfer, error) {
 	if len(ids) == 0 {
 		return nil, nil
 	}
-	if lacks, err := lacksNames(ctx, s, ids); lacks || err != nil {
+	if lacks, err := s.lacksNames(ctx, ids); lacks || err != nil {
 		return nil, err
 	}
 	var args []any
@@ -23,7 +23,7 @@ func TransfersByID(ctx context.Context, s *Store, ids ...string) ([]Transfer, er
 }
 
 // RefundsOf returns the payments with legs that refund a payment, oldest first and without their steps.
-func RefundsOf(ctx context.Context, s *Store, transactionID string) (refunds []Transfer, err error) {
+func (s *Store) RefundsOf(ctx context.Context, transactionID string) (refunds []Transfer, err error) {
 	const condition = "instance_key IN (SELECT instance_key FROM payment_names WHERE name = ?) ORDER BY started_at, instance_key"
 	named, err := s.transfersWhere(ctx, condition, []any{transactionID})
 	for _, t := range named {
@@ -36,7 +36,7 @@ func RefundsOf(ctx context.Context, s *Store, transactionID string) (refunds []T
 
 // TransfersChangedAfter returns the next payments and requests in the order of their last change, without their steps. changedAt and
 // instance are those of the last row of the previous page.
-func TransfersChangedAfter(ctx context.Context, s *Store, changedAt, instance int64, limit int) ([]Transfer, error) {
+func (s *Store) TransfersChangedAfter(ctx context.Context, changedAt, instance int64, limit int) ([]Transfer, error) {
 	const condition = "changed_at >= ? AND (changed_at > ? OR instance_key > ?) ORDER BY changed_at, instance_key LIMIT ?"
 	return s.transfersWhere(ctx, condition, []any{changedAt, changedAt, instance, limit})
 }

@@ -26,7 +26,7 @@ var rejectionList = listing[rejection.Rejection]{
 }
 
 // SaveRejections stores rejections, and deletes the oldest of each caller that has too many.
-func SaveRejections(ctx context.Context, s *Store, all []rejection.Rejection) error {
+func (s *Store) SaveRejections(ctx context.Context, all []rejection.Rejection) error {
 	const (
 		insert = "INSERT INTO rejections (" + rejectionColumns + ") VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)"
 		trim   = `DELETE FROM rejections WHERE id IN (SELECT id FROM rejections WHERE caller = ? AND tenant = ? AND id <=
@@ -45,7 +45,7 @@ func SaveRejections(ctx context.Context, s *Store, all []rejection.Rejection) er
 }
 
 // forgetRejections also obeys a shorter retention of the store, because a rejection may name a party.
-func forgetRejections(ctx context.Context, s *Store, now time.Time) error {
+func (s *Store) forgetRejections(ctx context.Context, now time.Time) error {
 	before := now.Add(-min(rejectionRetention, cmp.Or(s.options.retention, rejectionRetention))).UnixMilli()
 	return s.updateAside(ctx, func(t *transaction) {
 		t.exec("DELETE FROM rejections WHERE id IN (SELECT id FROM rejections WHERE at < ?"+s.skipLocked()+")", before)
@@ -56,7 +56,7 @@ func forgetRejections(ctx context.Context, s *Store, now time.Time) error {
 type RejectionFilter struct{ RequestID, Caller string }
 
 // Rejections lists rejected requests, newest first.
-func Rejections(ctx context.Context, s *Store, f RejectionFilter, p Page) (List[rejection.Rejection], error) {
+func (s *Store) Rejections(ctx context.Context, f RejectionFilter, p Page) (List[rejection.Rejection], error) {
 	var c condition
 	c.equal("request_id", f.RequestID)
 	c.equal("caller", f.Caller)
@@ -65,7 +65,7 @@ func Rejections(ctx context.Context, s *Store, f RejectionFilter, p Page) (List[
 
 // RejectionsAbout returns the latest rejected messages of rails about a payment. A response to a lookup names only the party, so it
 // counts for each payment to that party that was running at the time.
-func RejectionsAbout(ctx context.Context, s *Store, t Transfer) ([]rejection.Rejection, error) {
+func (s *Store) RejectionsAbout(ctx context.Context, t Transfer) ([]rejection.Rejection, error) {
 	party := rejection.PartySubject(t.Details.Payee.Type, t.Details.Payee.ID)
 	var c condition
 	c.where("subject <> '' AND subject IN (?, ?)", t.TransactionID, party)
@@ -77,7 +77,7 @@ func RejectionsAbout(ctx context.Context, s *Store, t Transfer) ([]rejection.Rej
 }
 
 // searchRejections looks for a request's id, a caller, or the name of an API key.
-func searchRejections(ctx context.Context, s *Store, text string, found *Found) error {
+func (s *Store) searchRejections(ctx context.Context, text string, found *Found) error {
 	var c condition
 	c.where("(request_id = ? OR caller IN (?, ?))", text, text, "key:"+text)
 	rejections, err := list(ctx, s, rejectionList, c, Page{Limit: mostFound})

@@ -54,7 +54,7 @@ func noteRequestEvents(t *transaction, key int64, known map[string]json.RawMessa
 }
 
 // ReadRequest returns the folded journal of the request that an instance ran. It has no terms if the store lacks the journal.
-func ReadRequest(ctx context.Context, s *Store, instance int64) (request journal.Request, err error) {
+func (s *Store) ReadRequest(ctx context.Context, instance int64) (request journal.Request, err error) {
 	var text string
 	err = s.one(ctx, "SELECT facts FROM payments WHERE instance_key = ?", []any{instance}, func(r row) error { return r.Scan(&text) })
 	var known map[string]json.RawMessage

@@ -21,7 +21,7 @@ func (s *Store) retention() periodic.Func {
 	inLog := false // SQLite's write-ahead log still has deleted rows
 	return func(ctx context.Context, now time.Time) (err error) {
 		before := now.Add(-s.options.retention).UnixMilli()
-		forgetTexts := func(ctx context.Context, before int64) (int, error) { return forgetBookingTexts(ctx, s, before) }
+		forgetTexts := func(ctx context.Context, before int64) (int, error) { return s.forgetBookingTexts(ctx, before) }
 		for _, forget := range []func(context.Context, int64) (int, error){s.forget, s.forgetEvaluations, NewEventLog(s).forget, forgetTexts} {
 			for {
 				count, failure := forget(ctx, before)
@@ -80,7 +80,7 @@ var instanceTables = []keyedTable{
 // forget deletes some of the instances that ended before a time, and counts them. Their payments, incidents and messages from
 // outside go with them, and so do messages that were delivered without an instance.
 func (s *Store) forget(ctx context.Context, before int64) (int, error) {
-	kept, err := keptOpen(ctx, s, before)
+	kept, err := s.keptOpen(ctx, before)
 	if err != nil {
 		return 0, err
 	}

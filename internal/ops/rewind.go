@@ -18,7 +18,7 @@ const rewindStep = 500
 // It first fills the empty store tail with what a recovery reads: all that has changed since the backup, the payments that those
 // changes refer to, and the deployed models. Its work does not depend on the older history. If it is interrupted, call it again with the
 // same stores.
-func Rewind(ctx context.Context, s, tail *Store, backup int64, ends map[int32]int64) error {
+func (s *Store) Rewind(ctx context.Context, tail *Store, backup int64, ends map[int32]int64) error {
 	r := &rewind{store: s, tail: tail}
 	if err := r.plan(ctx, backup, ends); err != nil {
 		return err

@@ -7,7 +7,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 )
 
-// RewindState says what an earlier [Rewind] has left in a store.
+// RewindState says what an earlier [Store.Rewind] has left in a store.
 type RewindState struct {
 	// Begun is true from the copy of the tail until a restored cluster writes to the store.
 	Begun bool
@@ -17,7 +17,7 @@ type RewindState struct {
 }
 
 // ReadRewindState returns the zero value for a store that was never rewound.
-func ReadRewindState(ctx context.Context, s *Store) (state RewindState, err error) {
+func (s *Store) ReadRewindState(ctx context.Context) (state RewindState, err error) {
 	const query = `SELECT EXISTS (SELECT 1 FROM savepoints WHERE tail <> ''), EXISTS (
 		SELECT 1 FROM savepoints WHERE rewound = 1 AND tail = '' AND NOT EXISTS (
 			SELECT 1 FROM actions WHERE state = 'DONE' AND started_at > taken_at AND kind IN (?, ?)))`

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// A savepoint lets [Rewind] take a partition back to a backup. Rows above its highest key are new, and a rewind deletes them. The rows of
+// A savepoint lets [Store.Rewind] take a partition back to a backup. Rows above its highest key are new, and a rewind deletes them. The rows of
 // any other key get a before-image at their first change. A payment that begins and ends between two backups therefore costs nothing.
 type savepoint struct {
 	Progress
@@ -22,7 +22,7 @@ const savepointLifetime = 14 * 24 * time.Hour
 
 // SetSavepoint records that the store has all records of a partition before a backup's checkpoint. It does nothing if the store is
 // past the checkpoint, because the node that took it there has set the savepoint.
-func SetSavepoint(ctx context.Context, s *Store, partition int32, backup int64, checkpoint Progress) error {
+func (s *Store) SetSavepoint(ctx context.Context, partition int32, backup int64, checkpoint Progress) error {
 	return s.update(ctx, func(t *transaction) {
 		var at Progress
 		const lock = "UPDATE positions SET position = position WHERE partition = ? RETURNING position, timestamp"

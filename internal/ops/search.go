@@ -41,10 +41,10 @@ func (s *Store) Search(ctx context.Context, text string) (found Found, err error
 		return found, fmt.Errorf("%w: the search text is empty", ErrFilter)
 	}
 	found = Found{Transfers: []Transfer{}, Requests: []Transfer{}, Instances: []Instance{}, Incidents: []Incident{}, Inbound: []Inbound{}, Messages: []Message{}}
-	if found.Others, err = searchOthers(ctx, s, text); err != nil {
+	if found.Others, err = s.searchOthers(ctx, text); err != nil {
 		return found, err
 	}
-	if err := searchRejections(ctx, s, text, &found); err != nil {
+	if err := s.searchRejections(ctx, text, &found); err != nil {
 		return found, err
 	}
 	return found, errors.Join(s.searchPayments(ctx, text, &found), s.searchKey(ctx, text, &found), s.searchErrors(ctx, text, &found), s.searchMessages(ctx, text, &found))

@@ -26,17 +26,17 @@ func (s *Store) searchPayments(ctx context.Context, text string, found *Found) e
 	if key := operationKey.FindStringSubmatch(text); key != nil {
 		text = key[1]
 	}
-	all, err := searchNames(ctx, s, strings.TrimSpace(text))
+	all, err := s.searchNames(ctx, strings.TrimSpace(text))
 	if err != nil {
 		return err
 	}
-	quoted, err := searchReceipts(ctx, s, receiptsIn(text))
+	quoted, err := s.searchReceipts(ctx, receiptsIn(text))
 	if err != nil {
 		return err
 	}
 	all = append(all, quoted...)
 	for _, amount := range amountsOf(text) {
-		equal, err := searchAmount(ctx, s, amount)
+		equal, err := s.searchAmount(ctx, amount)
 		if err != nil {
 			return err
 		}
@@ -66,7 +66,7 @@ func partyLike(text string) bool {
 }
 
 // searchAmount reads the index payments_amount, unless the currency or the viewer's tenants have few payments.
-func searchAmount(ctx context.Context, s *Store, amount contract.Amount) (all []Transfer, err error) {
+func (s *Store) searchAmount(ctx context.Context, amount contract.Amount) (all []Transfer, err error) {
 	for _, kind := range []string{kindTransfer, kindRequest} {
 		var filter paymentCondition
 		filter.where("kind = ? AND amount_sorted = ?", kind, sortedAmount(amount.Value))
@@ -86,7 +86,7 @@ func searchAmount(ctx context.Context, s *Store, amount contract.Amount) (all []
 }
 
 // searchNames finds the payments with a name that is a text, begins with it, or is the same phone number.
-func searchNames(ctx context.Context, s *Store, text string) ([]Transfer, error) {
+func (s *Store) searchNames(ctx context.Context, text string) ([]Transfer, error) {
 	lower, spellings := lowerASCII(text), phoneSpellings(text)
 	var cased, keys nameLookups
 	cased.add(equalInAnyCase, mostNamed, lower)
@@ -101,12 +101,12 @@ func searchNames(ctx context.Context, s *Store, text string) ([]Transfer, error)
 	if err != nil {
 		return nil, err
 	}
-	own, err := ownPayments(ctx, s)
+	own, err := s.ownPayments(ctx)
 	if err != nil {
 		return nil, err
 	}
 	keys.addEqual(own, mostNamed, lower)
-	phones, err := namesInUse(ctx, s, slices.Compact(slices.Sorted(slices.Values(spellings))))
+	phones, err := s.namesInUse(ctx, slices.Compact(slices.Sorted(slices.Values(spellings))))
 	if err != nil {
 		return nil, err
 	}
@@ -128,7 +128,7 @@ func searchNames(ctx context.Context, s *Store, text string) ([]Transfer, error)
 
 // searchReceipts finds the payments that have one of some receipts, which are in lower case. An SMS also has phone numbers and accounts,
 // which must not find the other payments of the same customer.
-func searchReceipts(ctx context.Context, s *Store, receipts []string) ([]Transfer, error) {
+func (s *Store) searchReceipts(ctx context.Context, receipts []string) ([]Transfer, error) {
 	if len(receipts) == 0 {
 		return nil, nil
 	}
@@ -140,7 +140,7 @@ func searchReceipts(ctx context.Context, s *Store, receipts []string) ([]Transfe
 	if err != nil {
 		return nil, err
 	}
-	own, err := ownPayments(ctx, s)
+	own, err := s.ownPayments(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -173,7 +173,7 @@ func (l *nameLookups) add(where string, limit int, args ...any) {
 	l.args = append(append(l.args, args...), limit)
 }
 
-// addEqual looks for the newest payments with one of some names. own is the result of [ownPayments], without which a small tenant would
+// addEqual looks for the newest payments with one of some names. own is the result of [Store.ownPayments], without which a small tenant would
 // read all of another one's payments with that name.
 func (l *nameLookups) addEqual(own fewPayments, limit int, names ...string) {
 	const newestFirst = " ORDER BY instance_key DESC"

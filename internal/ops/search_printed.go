@@ -34,7 +34,7 @@ type Hit struct {
 
 // searchOthers looks for ids, among the latest batches for the caller's key and the beginning of the file's name, and among the open
 // breaks for the receipt of money that has not reached the hub.
-func searchOthers(ctx context.Context, s *Store, text string) (hits []Hit, err error) {
+func (s *Store) searchOthers(ctx context.Context, text string) (hits []Hit, err error) {
 	var receipts condition
 	receipts.among("lower(transaction_id)", append(receiptsIn(text), lowerASCII(text)))
 	query := `SELECT 'batches', id FROM batches WHERE id = ?

@@ -230,7 +230,7 @@ func (l lookup) keys(ctx context.Context, s *Store) (list string, isSelective bo
 }
 
 // ownInstances returns the keys of all instances that the context's tenants may see, unless they are more than some number.
-func ownInstances(ctx context.Context, s *Store, most int) (keys []any, areFew bool, err error) {
+func (s *Store) ownInstances(ctx context.Context, most int) (keys []any, areFew bool, err error) {
 	tenants, _ := tenantsOf(ctx)
 	if len(tenants) == 0 {
 		return nil, false, nil
@@ -261,7 +261,7 @@ type fewPayments struct {
 }
 
 // ownPayments returns the payments of the context's tenants. The result is empty unless they have few.
-func ownPayments(ctx context.Context, s *Store) (fewPayments, error) {
+func (s *Store) ownPayments(ctx context.Context) (fewPayments, error) {
 	tenants, _ := tenantsOf(ctx)
 	if len(tenants) == 0 {
 		return fewPayments{}, nil

@@ -29,7 +29,7 @@ func (t *transaction) commitReplicated() error {
 }
 
 // ConfirmReads returns nil once all that was read from a store would survive a failover to a synchronous standby.
-func ConfirmReads(ctx context.Context, s *Store) error {
+func (s *Store) ConfirmReads(ctx context.Context) error {
 	if !s.server {
 		return nil
 	}

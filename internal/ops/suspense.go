@@ -39,11 +39,11 @@ type SuspenseExit struct {
 const suspenseReason = "is in the suspense account"
 
 // AddSuspense sets what is left of a payment's money in suspense. The payment's own journal does not know how its exits have ended.
-func AddSuspense(ctx context.Context, s *Store, t *Transfer) error {
+func (s *Store) AddSuspense(ctx context.Context, t *Transfer) error {
 	if t.Payment == nil || len(lineage.InSuspense(t.Payment)) == 0 {
 		return nil
 	}
-	l, err := loadLineage(ctx, s, t.Payment)
+	l, err := s.loadLineage(ctx, t.Payment)
 	if err != nil {
 		return err
 	}
@@ -54,7 +54,7 @@ func AddSuspense(ctx context.Context, s *Store, t *Transfer) error {
 }
 
 // OpenSuspense lists the payments of a period that still have money in suspense, oldest first. A page may be short before the last one.
-func OpenSuspense(ctx context.Context, s *Store, started Period, p Page) (List[Transfer], error) {
+func (s *Store) OpenSuspense(ctx context.Context, started Period, p Page) (List[Transfer], error) {
 	return openMoney[Transfer]{s, maySuspend, ifInSuspense}.list(ctx, started, p)
 }
 

@@ -43,7 +43,7 @@ func TestOpenSuspenseOutlivesTheRetention(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if err := backfillMoney(t.Context(), s); err != nil {
+	if err := s.backfillMoney(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	if n, err := s.countUpTo(t.Context(), "SELECT 1 FROM payments WHERE "+maySuspend, nil, 9); n != 1 || err != nil {
@@ -55,7 +55,7 @@ func TestOpenSuspenseOutlivesTheRetention(t *testing.T) {
 	if n, err := s.forget(t.Context(), 1_000_000); n != 4 || err != nil {
 		t.Fatalf("%d payments were deleted: %v", n, err)
 	}
-	open, err := OpenSuspense(t.Context(), s, Period{}, Page{})
+	open, err := s.OpenSuspense(t.Context(), Period{}, Page{})
 	if err != nil || len(open.Items) != 1 || fmt.Sprint(open.Items[0].Details.Suspense[0].Remaining) != "3.00 USD" {
 		t.Errorf("the queue is %+v: %v", open.Items, err)
 	}

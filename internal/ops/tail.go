@@ -28,7 +28,7 @@ func TailMark(ctx context.Context, tail *Store) (backup int64, err error) {
 	return backup, err
 }
 
-// ClearTail empties a marked tail for the next [Rewind]. It leaves any other store as it is.
+// ClearTail empties a marked tail for the next [Store.Rewind]. It leaves any other store as it is.
 func ClearTail(ctx context.Context, tail *Store) error {
 	if mark, err := TailMark(ctx, tail); err != nil || mark == 0 {
 		return err
@@ -58,7 +58,7 @@ func ClearTail(ctx context.Context, tail *Store) error {
 }
 
 // SavepointPartitions lists the partitions of which a store has every record up to a backup's checkpoint.
-func SavepointPartitions(ctx context.Context, s *Store, backup int64) (partitions []int32, err error) {
+func (s *Store) SavepointPartitions(ctx context.Context, backup int64) (partitions []int32, err error) {
 	err = s.update(ctx, func(t *transaction) {
 		partitions = nil
 		for _, point := range readSavepoints(t, "backup = ?", backup) {
@@ -73,7 +73,7 @@ var ErrOtherTail = errors.New("an earlier attempt has moved the tail into anothe
 
 // IsTailNeeded reports whether a marked tail may have payments that no recovery has brought back. s must have all records of the
 // archive. Which backup a restore began with does not matter: only a recovery that followed the tail's last record can have read it.
-func IsTailNeeded(ctx context.Context, s, tail *Store) (bool, error) {
+func (s *Store) IsTailNeeded(ctx context.Context, tail *Store) (bool, error) {
 	mark, err := TailMark(ctx, tail)
 	if err != nil {
 		return false, err

@@ -35,23 +35,23 @@ func addTenantRate(t *transaction, partition int32, k counted, n int64) {
 	}
 }
 
-func forgetTenantRates(ctx context.Context, s *Store) error {
+func (s *Store) forgetTenantRates(ctx context.Context) error {
 	return s.updateAside(ctx, func(t *transaction) { t.exec("DELETE FROM tenant_rates WHERE minute < ?", firstTenantRate()) })
 }
 
 // tenantRates is [Store.rates] for some tenants.
-func tenantRates(ctx context.Context, s *Store, now int64, o *Overview) error {
+func (s *Store) tenantRates(ctx context.Context, now int64, o *Overview) error {
 	first, last := minuteOf(o.Minutes[0].At), minuteOf(now)
-	complete, err := hasAllTenantRates(ctx, s, first, last)
+	complete, err := s.hasAllTenantRates(ctx, first, last)
 	if err != nil {
 		return err
 	}
-	read := readTenantRates
+	read := s.readTenantRates
 	if !complete {
-		read = recountTenantRates
+		read = s.recountTenantRates
 	}
 	classes := map[int64]int64{}
-	err = read(ctx, s, first, last, func(minute int64, measure string, n int64) {
+	err = read(ctx, first, last, func(minute int64, measure string, n int64) {
 		if ms, hasEnded := latencyOf(measure); hasEnded {
 			o.Minutes[minute-first].Ended += n
 			classes[ms] += n
@@ -73,7 +73,7 @@ func tenantRates(ctx context.Context, s *Store, now int64, o *Overview) error {
 }
 
 // hasAllTenantRates reports false if an earlier release has counted a payment of some minutes, which it does in rates alone.
-func hasAllTenantRates(ctx context.Context, s *Store, first, last int64) (complete bool, err error) {
+func (s *Store) hasAllTenantRates(ctx context.Context, first, last int64) (complete bool, err error) {
 	const sum = "(SELECT coalesce(sum(count), 0) FROM "
 	const within = " WHERE minute >= ? AND minute <= ? AND measure NOT LIKE '" + measureEnded + "%')"
 	const query = "SELECT " + sum + "rates" + within + " = " + sum + "tenant_rates" + within
@@ -81,7 +81,7 @@ func hasAllTenantRates(ctx context.Context, s *Store, first, last int64) (comple
 	return complete, err
 }
 
-func readTenantRates(ctx context.Context, s *Store, first, last int64, visit func(minute int64, measure string, n int64)) error {
+func (s *Store) readTenantRates(ctx context.Context, first, last int64, visit func(minute int64, measure string, n int64)) error {
 	const query = "SELECT minute, measure, CAST(sum(count) AS BIGINT) FROM tenant_rates WHERE minute >= ? AND minute <= ? GROUP BY 1, 2"
 	return s.each(ctx, query, []any{first, last}, func(r row) error {
 		var minute, n int64
@@ -95,7 +95,7 @@ func readTenantRates(ctx context.Context, s *Store, first, last int64, visit fun
 }
 
 // recountTenantRates is readTenantRates from the payments themselves.
-func recountTenantRates(ctx context.Context, s *Store, first, last int64, visit func(minute int64, measure string, n int64)) error {
+func (s *Store) recountTenantRates(ctx context.Context, first, last int64, visit func(minute int64, measure string, n int64)) error {
 	const query = "SELECT started_at, ended_at FROM " + changedSince + " WHERE kind = ?"
 	counted := counts{}
 	err := s.each(ctx, query, []any{first * 60_000, kindTransfer}, func(r row) error {

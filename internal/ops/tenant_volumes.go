@@ -62,7 +62,7 @@ func addTenantVolume(t *transaction, partition int32, k counted, value int64) {
 
 // uncountedVolumes adds up the payments of some minutes that ended before an upgrade made tenant_volumes. It also returns the first of
 // those minutes that the table has.
-func uncountedVolumes(ctx context.Context, s *Store, from, to int64) (own counts, start int64, err error) {
+func (s *Store) uncountedVolumes(ctx context.Context, from, to int64) (own counts, start int64, err error) {
 	err = s.one(ctx, "SELECT minute FROM tenant_volumes_start", nil, func(r row) error { return r.Scan(&start) })
 	if err != nil || start <= from {
 		return nil, from, err

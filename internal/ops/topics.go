@@ -28,7 +28,7 @@ type TopicProgress struct {
 }
 
 // ReadTopics tells how far the store has come with its topics; all maps are empty before the first record.
-func ReadTopics(ctx context.Context, s *Store) (TopicProgress, error) {
+func (s *Store) ReadTopics(ctx context.Context) (TopicProgress, error) {
 	p := TopicProgress{Sequences: map[int32]int64{}, Missing: map[int32]int64{}, Offsets: map[TopicPartition]int64{}}
 	err := s.each(ctx, "SELECT partition, sequence, missing FROM chains", nil, func(r row) error {
 		var partition int32
@@ -51,7 +51,7 @@ func ReadTopics(ctx context.Context, s *Store) (TopicProgress, error) {
 
 // Alone runs something while no other node runs the same on this store, and gives its error. It waits until then.
 // A frozen node loses its turn after pglock.Lease.
-func Alone(ctx context.Context, s *Store, do func(context.Context) error) error {
+func (s *Store) Alone(ctx context.Context, do func(context.Context) error) error {
 	if !s.server {
 		return do(ctx)
 	}

@@ -86,7 +86,7 @@ type Lineage struct {
 	Returns []payment.ReturnLine `json:"returns,omitempty"`
 	// ReturnOf is the payment that a return undoes.
 	ReturnOf string `json:"returnOf,omitempty"`
-	// Suspense is set by [AddSuspense].
+	// Suspense is set by [Store.AddSuspense].
 	Suspense []Suspense `json:"suspense,omitempty"`
 }
 

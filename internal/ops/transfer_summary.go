@@ -147,7 +147,7 @@ func doubtOf(p *payment.Payment) string {
 }
 
 // WithRefunds returns those of some payments for which a refund was requested.
-func WithRefunds(ctx context.Context, s *Store, ids []string) (map[string]bool, error) {
+func (s *Store) WithRefunds(ctx context.Context, ids []string) (map[string]bool, error) {
 	found := map[string]bool{}
 	if len(ids) == 0 {
 		return found, nil

@@ -89,17 +89,17 @@ var (
 // Transfers lists payments, or requests for them, without their steps. They are sorted by startedAt, endedAt, changedAt, amount,
 // state, transactionId, payer, payee or currency.
 func (s *Store) Transfers(ctx context.Context, f TransferFilter, p Page) (List[Transfer], error) {
-	return listTransfers(ctx, s, PaymentFilter{TransferFilter: f}, "", p)
+	return s.listTransfers(ctx, PaymentFilter{TransferFilter: f}, "", p)
 }
 
 // OwnedTransfers is [Store.Transfers], except that the filter's Tenant also selects the money that has come to it from a rail.
-func OwnedTransfers(ctx context.Context, s *Store, f PaymentFilter, p Page) (List[Transfer], error) {
+func (s *Store) OwnedTransfers(ctx context.Context, f PaymentFilter, p Page) (List[Transfer], error) {
 	owner := f.Tenant
 	f.Tenant = ""
-	return listTransfers(ctx, s, f, owner, p)
+	return s.listTransfers(ctx, f, owner, p)
 }
 
-func listTransfers(ctx context.Context, s *Store, f PaymentFilter, owner string, p Page) (List[Transfer], error) {
+func (s *Store) listTransfers(ctx context.Context, f PaymentFilter, owner string, p Page) (List[Transfer], error) {
 	filter, err := f.condition()
 	if err != nil {
 		return List[Transfer]{}, err

@@ -14,7 +14,7 @@ const mostUpkeepSteps = 2_000
 // upkeep is the periodic job that does not depend on the retention.
 func (s *Store) upkeep(ctx context.Context, now time.Time) error {
 	// Without its index, each step of a backfill would read a whole table.
-	if err := errors.Join(forgetTenantRates(ctx, s), forgetRejections(ctx, s, now)); err != nil || s.lacksIndexes.Load() {
+	if err := errors.Join(s.forgetTenantRates(ctx), s.forgetRejections(ctx, now)); err != nil || s.lacksIndexes.Load() {
 		return err
 	}
 	var err error

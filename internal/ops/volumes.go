@@ -86,7 +86,7 @@ const longestVolumePeriod = 30 * 24 * time.Hour
 // Volumes returns the volumes of the period 5m, 1h, 24h, 7d or 30d up to now. Steps begin at multiples of their length in UTC.
 func (s *Store) Volumes(ctx context.Context, period string, now time.Time) (Volumes, error) {
 	if period == shortPeriod {
-		return shortVolumes(ctx, s, now)
+		return s.shortVolumes(ctx, now)
 	}
 	first, step, n, err := stepsOfPeriod(period, now)
 	if err != nil {
@@ -120,7 +120,7 @@ func stepsOfPeriod(period string, now time.Time) (first, step, n int64, err erro
 func (s *Store) eachVolume(ctx context.Context, from, step, to int64, visit func(point int64, currency string, k volumePart, value int64)) error {
 	table, start := "volumes", from
 	if _, limited := tenantsOf(ctx); limited {
-		earlier, counted, err := uncountedVolumes(ctx, s, from, to)
+		earlier, counted, err := s.uncountedVolumes(ctx, from, to)
 		if err != nil {
 			return err
 		}

@@ -17,7 +17,7 @@ const (
 )
 
 // shortCounts returns the start of that period, and what count has added for the payments that ended in each of its steps.
-func shortCounts(ctx context.Context, s *Store, now time.Time, count func(counts, *facts, *storedPayment)) (int64, []counts, error) {
+func (s *Store) shortCounts(ctx context.Context, now time.Time, count func(counts, *facts, *storedPayment)) (int64, []counts, error) {
 	const query = `SELECT ended_at, state, facts FROM payments WHERE changed_at >= ? AND ended_at >= ? AND ended_at < ?
 		AND kind || state IN ('` + kindTransfer + `COMMITTED', '` + kindTransfer + `ABORTED') LIMIT ?`
 	from, steps, read := (now.UnixMilli()/shortStep-shortSteps+1)*shortStep, make([]counts, shortSteps), 0
@@ -39,8 +39,8 @@ func shortCounts(ctx context.Context, s *Store, now time.Time, count func(counts
 	return from, steps, err
 }
 
-func shortVolumes(ctx context.Context, s *Store, now time.Time) (Volumes, error) {
-	from, steps, err := shortCounts(ctx, s, now, func(c counts, f *facts, p *storedPayment) { c.volume(p.endedAt, f.Amount, p.state, 1) })
+func (s *Store) shortVolumes(ctx context.Context, now time.Time) (Volumes, error) {
+	from, steps, err := s.shortCounts(ctx, now, func(c counts, f *facts, p *storedPayment) { c.volume(p.endedAt, f.Amount, p.state, 1) })
 	v, total := Volumes{Period: shortPeriod, Step: shortStep}, volumeSums{}
 	for i, parts := range steps {
 		sums := volumeSums{}
@@ -55,8 +55,8 @@ func shortVolumes(ctx context.Context, s *Store, now time.Time) (Volumes, error)
 	return v, err
 }
 
-func shortMoneySteps(ctx context.Context, s *Store, now time.Time) (MoneyFlow, []moneyStep, error) {
-	from, parts, err := shortCounts(ctx, s, now, func(c counts, f *facts, p *storedPayment) { c.money(f, p, 1) })
+func (s *Store) shortMoneySteps(ctx context.Context, now time.Time) (MoneyFlow, []moneyStep, error) {
+	from, parts, err := s.shortCounts(ctx, now, func(c counts, f *facts, p *storedPayment) { c.money(f, p, 1) })
 	steps := make([]moneyStep, len(parts))
 	for i := range steps {
 		steps[i].parts = parts[i]

@@ -22,7 +22,7 @@ type WaitingPayments struct {
 }
 
 // ReadWaiting counts what is not finished. It reads what waits, not what has ended.
-func ReadWaiting(ctx context.Context, s *Store) (w Waiting, err error) {
+func (s *Store) ReadWaiting(ctx context.Context) (w Waiting, err error) {
 	w.Incidents = map[string]int64{}
 	err = s.each(ctx, `SELECT CASE tenant WHEN '' THEN payee_tenant ELSE tenant END, state, count(*),
 		min(CASE WHEN execute_at > started_at THEN execute_at ELSE started_at END) FROM payments

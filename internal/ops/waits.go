@@ -19,13 +19,13 @@ const waitPoints = `(SELECT instance_key, created_at AS since, 0 AS timed, 0 AS 
 	UNION ALL SELECT instance_key, 0, 1, 0 FROM timers WHERE repetitions >= 0) AS points`
 
 // WaitOf returns what the flow of a payment waits at, with the processes that it has called.
-func WaitOf(ctx context.Context, s *Store, p *payment.Payment, instance int64) (Wait, error) {
+func (s *Store) WaitOf(ctx context.Context, p *payment.Payment, instance int64) (Wait, error) {
 	ctx, w := forAllTenants(ctx), Wait{Payment: p, Instance: instance}
 	for keys := []int64{instance}; len(keys) > 0; keys = keys[1:] {
-		if err := addWaitPoints(ctx, s, &w, keys[0]); err != nil {
+		if err := s.addWaitPoints(ctx, &w, keys[0]); err != nil {
 			return w, err
 		}
-		called, err := selectKeys(ctx, s, "SELECT key FROM instances WHERE parent_key = ? AND parent_key > 0 AND state + 0 = 0", keys[0])
+		called, err := s.selectKeys(ctx, "SELECT key FROM instances WHERE parent_key = ? AND parent_key > 0 AND state + 0 = 0", keys[0])
 		if err != nil {
 			return w, err
 		}
@@ -34,7 +34,7 @@ func WaitOf(ctx context.Context, s *Store, p *payment.Payment, instance int64) (
 	return w, nil
 }
 
-func addWaitPoints(ctx context.Context, s *Store, w *Wait, instance int64) error {
+func (s *Store) addWaitPoints(ctx context.Context, w *Wait, instance int64) error {
 	const query = `SELECT coalesce(max(since), 0), coalesce(max(timed), 0), coalesce(max(tasked), 0),
 		(SELECT coalesce(min(created_at + 0), 0) FROM jobs WHERE instance_key = ? AND type NOT IN ` + jobsForPeople + `)
 		FROM ` + waitPoints + ` WHERE instance_key = ?`
@@ -49,7 +49,7 @@ func addWaitPoints(ctx context.Context, s *Store, w *Wait, instance int64) error
 	})
 }
 
-func selectKeys(ctx context.Context, s *Store, query string, args ...any) (keys []int64, _ error) {
+func (s *Store) selectKeys(ctx context.Context, query string, args ...any) (keys []int64, _ error) {
 	err := s.each(ctx, query, args, func(r row) error {
 		var key int64
 		err := r.Scan(&key)
@@ -61,14 +61,14 @@ func selectKeys(ctx context.Context, s *Store, query string, args ...any) (keys 
 
 // plannedWaits lists the planned waits of the payments in some states whose points, taken together, satisfy a condition. It reads what
 // waits, and nothing that has ended.
-func plannedWaits(ctx context.Context, s *Store, states, having string, args ...any) (waits []Wait, _ error) {
+func (s *Store) plannedWaits(ctx context.Context, states, having string, args ...any) (waits []Wait, _ error) {
 	ctx = forAllTenants(ctx)
 	candidates := `WITH RECURSIVE callers (key, since, timed, tasked) AS (
 		SELECT instance_key, since, timed, tasked FROM ` + waitPoints + `
 		UNION ALL SELECT i.parent_key, since, timed, tasked FROM callers JOIN instances AS i ON i.key = callers.key WHERE i.parent_key > 0)
 		SELECT key FROM callers GROUP BY key HAVING ` + having + `
 		AND (SELECT state FROM payments WHERE instance_key = key AND kind = 'TRANSFER') IN (` + states + `)`
-	keys, err := selectKeys(ctx, s, candidates, args...)
+	keys, err := s.selectKeys(ctx, candidates, args...)
 	if err != nil {
 		return nil, err
 	}
@@ -80,7 +80,7 @@ func plannedWaits(ctx context.Context, s *Store, states, having string, args ...
 		if len(rows) == 0 || rows[0].Payment == nil {
 			continue
 		}
-		w, err := WaitOf(ctx, s, rows[0].Payment, key)
+		w, err := s.WaitOf(ctx, rows[0].Payment, key)
 		if err != nil {
 			return waits, err
 		}
@@ -92,8 +92,8 @@ func plannedWaits(ctx context.Context, s *Store, states, having string, args ...
 }
 
 // OverdueWaits lists the planned waits since before a time that hold money, and that no timer will end and no user task stands for.
-func OverdueWaits(ctx context.Context, s *Store, before int64) ([]Wait, error) {
-	waits, err := plannedWaits(ctx, s, "'RECEIVED', 'RESERVED', 'COMMITTED'", "max(timed) = 0 AND max(tasked) = 0 AND max(since) < ?", before)
+func (s *Store) OverdueWaits(ctx context.Context, before int64) ([]Wait, error) {
+	waits, err := s.plannedWaits(ctx, "'RECEIVED', 'RESERVED', 'COMMITTED'", "max(timed) = 0 AND max(tasked) = 0 AND max(since) < ?", before)
 	isDelivered := func(w Wait) bool {
 		return w.Payment.History.Final != "" && len(lineage.InEscrow(w.Payment)) == 0
 	}
@@ -101,8 +101,8 @@ func OverdueWaits(ctx context.Context, s *Store, before int64) ([]Wait, error) {
 }
 
 // TimedHolds has the instance keys of the RESERVED payments whose planned wait a timer will end.
-func TimedHolds(ctx context.Context, s *Store) (map[int64]bool, error) {
-	waits, err := plannedWaits(ctx, s, "'RESERVED'", "max(timed) = 1")
+func (s *Store) TimedHolds(ctx context.Context) (map[int64]bool, error) {
+	waits, err := s.plannedWaits(ctx, "'RESERVED'", "max(timed) = 1")
 	instances := map[int64]bool{}
 	for _, w := range waits {
 		instances[w.Instance] = true

@@ -24,7 +24,7 @@ func writeWebhookChanges(t *transaction, c *Changes) {
 }
 
 // WebhookChanges returns the entries of all tenants' webhooks, each register's in order.
-func WebhookChanges(ctx context.Context, s *Store) (entries []sdk.JournalEntry, err error) {
+func (s *Store) WebhookChanges(ctx context.Context) (entries []sdk.JournalEntry, err error) {
 	err = s.each(ctx, "SELECT sequence, timestamp, entry FROM webhook_changes ORDER BY register, sequence", nil, func(r row) error {
 		e := sdk.JournalEntry{Kind: record.JournalClient, Name: WebhookEntry}
 		var at int64
@@ -37,7 +37,7 @@ func WebhookChanges(ctx context.Context, s *Store) (entries []sdk.JournalEntry, 
 }
 
 // ForgetWebhook deletes the entries that have the address of a deleted webhook. The deletion stays, so that a recovery repeats it.
-func ForgetWebhook(ctx context.Context, s *Store, id string) error {
+func (s *Store) ForgetWebhook(ctx context.Context, id string) error {
 	return s.update(ctx, func(t *transaction) {
 		t.exec(`DELETE FROM webhook_changes WHERE entry LIKE ? ESCAPE '!' AND entry NOT LIKE '%"deleted":true%'`,
 			`%"id":"`+likeText(id)+`"%`)

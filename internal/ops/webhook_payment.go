@@ -16,12 +16,12 @@ type PaymentDelivery struct {
 
 // DeliveriesOf returns the deliveries of a payment's events to the webhooks of those of its tenants that the context covers.
 // An index by payment would cost each delivery, so this reads the events around the times at which the payment has changed.
-func DeliveriesOf(ctx context.Context, s *Store, t Transfer, changedAt []int64) (found []PaymentDelivery, _ error) {
+func (s *Store) DeliveriesOf(ctx context.Context, t Transfer, changedAt []int64) (found []PaymentDelivery, _ error) {
 	id := t.TransactionID
 	if t.Payment != nil {
 		id = public.ID(t.Payment.Terms)
 	}
-	queues, err := WebhookQueues(forAllTenants(ctx), s)
+	queues, err := s.WebhookQueues(forAllTenants(ctx))
 	if err != nil {
 		return nil, err
 	}

@@ -45,7 +45,7 @@ type WebhookQueue struct {
 }
 
 // WebhookQueues lists the queues that were opened and not dropped.
-func WebhookQueues(ctx context.Context, s *Store) (queues []WebhookQueue, err error) {
+func (s *Store) WebhookQueues(ctx context.Context) (queues []WebhookQueue, err error) {
 	err = s.each(ctx, "SELECT tenant, webhook FROM webhook_cursors", nil, func(r row) error {
 		q := WebhookQueue{Store: s}
 		err := r.Scan(&q.Tenant, &q.Webhook)
@@ -56,7 +56,7 @@ func WebhookQueues(ctx context.Context, s *Store) (queues []WebhookQueue, err er
 }
 
 // DueWebhooks returns the ids of the webhooks that have a delivery to attempt at a time.
-func DueWebhooks(ctx context.Context, s *Store, now time.Time) (ids []string, err error) {
+func (s *Store) DueWebhooks(ctx context.Context, now time.Time) (ids []string, err error) {
 	const query = `SELECT webhook FROM webhook_cursors AS c
 		WHERE (SELECT min(due_at) FROM webhook_deliveries AS d WHERE d.webhook = c.webhook AND state = 'pending') <= ?`
 	err = s.each(ctx, query, []any{now.UnixMilli()}, func(r row) error {

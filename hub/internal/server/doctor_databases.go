@@ -45,7 +45,7 @@ func (x examiner) schemaWork(now time.Time) []doctor.Finding {
 	if x.store == nil {
 		return nil
 	}
-	migratingSince, indexingSince := ops.SchemaWork(x.store)
+	migratingSince, indexingSince := x.store.SchemaWork()
 	return doctor.SchemaWork(now, migratingSince, indexingSince)
 }
 

@@ -8,7 +8,6 @@ import (
 
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/hub/internal/server/doctor"
-	"github.com/payhub/payhub/internal/ops"
 )
 
 // missingRails reports the rails that have open payments and are no longer configured.
@@ -19,7 +18,7 @@ func (x examiner) missingRails(ctx context.Context) (findings []doctor.Finding) 
 	report := func(problem, fix string) {
 		findings = append(findings, doctor.Finding{Check: "rails", Level: doctor.Error, Problem: problem, Fix: fix})
 	}
-	open, err := ops.OpenByRail(ctx, x.store)
+	open, err := x.store.OpenByRail(ctx)
 	if err != nil {
 		report("This could not be checked: "+err.Error()+".", "Fix the cause, and check again.")
 	}

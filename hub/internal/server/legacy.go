@@ -31,7 +31,7 @@ func legacyNotes(h *Host, tenantID string) guard.Notes {
 // sweepLegacyPayments watches for payments without legs that have stalled.
 func sweepLegacyPayments(h *Host, store *ops.Store) {
 	hasStalled := func(ctx context.Context, p *payment.Payment, instance int64, since time.Time) (bool, error) {
-		wait, err := ops.WaitOf(ctx, store, p, instance)
+		wait, err := store.WaitOf(ctx, p, instance)
 		return wait.HasStalled(since.UnixMilli()), err
 	}
 	h.startJob(periodic.LegacySweep, watch.Sweep(h.Client, store, h.Hub.StallTimeout, hasStalled))

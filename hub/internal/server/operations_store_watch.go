@@ -48,5 +48,5 @@ func (w storeWatch) run(ctx context.Context, now time.Time) error {
 			complete = append(complete, a.PartitionID)
 		}
 	}
-	return ops.Heartbeat(ctx, w.store, now.UnixMilli(), complete)
+	return w.store.Heartbeat(ctx, now.UnixMilli(), complete)
 }

@@ -20,7 +20,7 @@ func startRejections(n *node, store *ops.Store) (*rejection.Recorder, error) {
 	}
 	return keep(n, rejectionsKey{}, func(p process) (*rejection.Recorder, error) {
 		recorder := rejection.NewRecorder(time.Now)
-		save := func(ctx context.Context, all []rejection.Rejection) error { return ops.SaveRejections(ctx, store, all) }
+		save := func(ctx context.Context, all []rejection.Rejection) error { return store.SaveRejections(ctx, all) }
 		p.background(func(ctx context.Context) { recorder.Run(ctx, save, p.log) })
 		return recorder, nil
 	})

@@ -95,7 +95,7 @@ func hasOpenWork(ctx context.Context, store *ops.Store, at payment.Place) (bool,
 		return true, err
 	}
 	if at.OnRail() {
-		open, err := ops.OpenByRail(ctx, store)
+		open, err := store.OpenByRail(ctx)
 		return open[at].Open > 0, err
 	}
 	states := []string{string(contract.Received), string(contract.Reserved), string(contract.InDoubt)}

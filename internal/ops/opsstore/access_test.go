@@ -77,7 +77,7 @@ func rulesOfAccess(t *testing.T, driver string, newAddress func() string) {
 				return len(list.Items) == 1
 			}
 			isOrderOf := func(caller string) bool {
-				return has(ops.CallerPayments(t.Context(), store, ops.CallerFilter{Tenant: "green", CreatedBy: caller}, ops.Page{}))
+				return has(store.CallerPayments(t.Context(), ops.CallerFilter{Tenant: "green", CreatedBy: caller}, ops.Page{}))
 			}
 			byError := ops.TransferFilter{Error: "ACCOUNT_FROZEN"}
 			if failed := has(store.Transfers(t.Context(), byError, ops.Page{})); failed != (c.fail != nil) {

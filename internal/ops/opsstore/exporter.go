@@ -112,7 +112,7 @@ func (e *Exporter) Export(ctx context.Context, r *record.Record) error {
 			return err
 		}
 		at := ops.Progress{Position: r.Position, Timestamp: r.Timestamp}
-		return ops.SetSavepoint(ctx, e.writer.store, e.writer.partition, backup.Number, at)
+		return e.writer.store.SetSavepoint(ctx, e.writer.partition, backup.Number, at)
 	}
 	if r.Position > e.stored.Position {
 		e.waiting = append(e.waiting, r)
@@ -150,7 +150,7 @@ func (e *Exporter) Flush(ctx context.Context) ([]byte, error) {
 func (e *Exporter) readProgress(ctx context.Context) error {
 	stored, err := e.writer.store.Progress(ctx, e.writer.partition)
 	if err == nil && stored.Position > e.reached.Position { // These records will be acknowledged without a write.
-		err = ops.ConfirmReads(ctx, e.writer.store)
+		err = e.writer.store.ConfirmReads(ctx)
 	}
 	if err == nil {
 		e.stored = stored

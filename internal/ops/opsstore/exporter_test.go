@@ -123,7 +123,7 @@ func TestATransferThatASchemeBringsIsAPayment(t *testing.T) {
 	defer store.Close()
 
 	send(t, store, s.records[:doubt], atEnd(s.records[:doubt]))
-	waiting, err := ops.ReadWaiting(t.Context(), store)
+	waiting, err := store.ReadWaiting(t.Context())
 	if want := []ops.WaitingPayments{{Tenant: "bluebank", State: "IN_DOUBT", Count: 1, Oldest: 1000}}; err != nil || !cmp.Equal(want, waiting.Payments) {
 		t.Errorf("%+v %v wait, want %+v", waiting.Payments, err, want)
 	}

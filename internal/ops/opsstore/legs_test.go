@@ -150,11 +150,11 @@ func TestALateSuccessMovesAPaymentWithLegsInEveryView(t *testing.T) {
 		t.Errorf("the provider's reference finds %+v (%v)", list.Items, err)
 	}
 
-	p, instance, err := ops.ReadPayment(t.Context(), store, "green", "t-1")
+	p, instance, err := store.ReadPayment(t.Context(), "green", "t-1")
 	if err != nil || instance != paymentInstance || p.History.Final != contract.Committed || p.Terms.CallbackToken != "" {
 		t.Errorf("ReadPayment gives %+v of instance %d (%v)", p, instance, err)
 	}
-	if _, _, err := ops.ReadPayment(t.Context(), store, "blue", "t-1"); !errors.Is(err, ops.ErrNotFound) {
+	if _, _, err := store.ReadPayment(t.Context(), "blue", "t-1"); !errors.Is(err, ops.ErrNotFound) {
 		t.Errorf("another tenant's read gives %v", err)
 	}
 }
@@ -205,7 +205,7 @@ func TestAReleasedFlowsRowShowsItsHooksFee(t *testing.T) {
 	if d := row.Details; d.Payer.Fee != "0.50" || d.Debit.Value != "43.49" {
 		t.Errorf("the details are %+v", d)
 	}
-	if p, _, err := ops.ReadPayment(t.Context(), store, "green", "t-1"); err != nil ||
+	if p, _, err := store.ReadPayment(t.Context(), "green", "t-1"); err != nil ||
 		p.Inferred == nil || payment.DebitOf(p).Value != "43.49" {
 		t.Errorf("ReadPayment gives %+v (%v)", p, err)
 	}

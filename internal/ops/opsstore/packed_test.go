@@ -26,7 +26,7 @@ func packedRows(t *testing.T, address string, rules payment.RulesVersion) {
 			t.Errorf("the variables with the value %s: %+v (%v)", value, found.Items, err)
 		}
 	}
-	found, err := ops.CallerPayments(t.Context(), store, ops.CallerFilter{Tenant: "green", Customers: []string{"A-1"}}, ops.Page{})
+	found, err := store.CallerPayments(t.Context(), ops.CallerFilter{Tenant: "green", Customers: []string{"A-1"}}, ops.Page{})
 	if err != nil || len(found.Items) != 1 {
 		t.Errorf("the payments of the account: %+v (%v)", found.Items, err)
 	}

@@ -70,7 +70,7 @@ func newStore(t *testing.T) (*ops.Store, string) {
 }
 
 func missing(t *testing.T, store *ops.Store) int64 {
-	progress, err := ops.ReadTopics(t.Context(), store)
+	progress, err := store.ReadTopics(t.Context())
 	check(t, err)
 	return progress.Missing[1]
 }

@@ -60,7 +60,7 @@ func (e *Exporter) refill(ctx context.Context) error {
 // skip moves the store over the positions from one on, which are lost.
 func (e *Exporter) skip(ctx context.Context, from int64, through ops.Progress) error {
 	missing := max(0, through.Position-from+1)
-	if err := ops.Skip(ctx, e.writer.store, e.writer.partition, e.stored.Position, through, missing); err != nil {
+	if err := e.writer.store.Skip(ctx, e.writer.partition, e.stored.Position, through, missing); err != nil {
 		return err
 	}
 	e.stored = through

@@ -54,7 +54,7 @@ func rewinds(t *testing.T, checks int, address func(rapid.TB) string) {
 		backUpAfter(t, store, records, 3)
 		atEnd := content(t, store)
 		for attempt := range 2 {
-			if err := ops.Rewind(t.Context(), store, tail, 1, ends); err != nil {
+			if err := store.Rewind(t.Context(), tail, 1, ends); err != nil {
 				t.Fatal(err)
 			}
 			if diff := cmp.Diff(atBackup, content(t, store)); diff != "" {
@@ -90,8 +90,8 @@ func TestTheTailHasWhatChangedAndWhatItRefunds(t *testing.T) {
 	backUpAfter(t, store, s.records, 2)
 
 	tail, _ := newStore(t)
-	check(t, ops.Rewind(t.Context(), store, tail, 1, ends))
-	found, err := ops.TransfersByID(t.Context(), tail, "t-1", "t-2", "t-3", "t-4", "t-5", "t-700")
+	check(t, store.Rewind(t.Context(), tail, 1, ends))
+	found, err := tail.TransfersByID(t.Context(), "t-1", "t-2", "t-3", "t-4", "t-5", "t-700")
 	if err != nil || len(found) != 5 || found[0].TransactionID != "t-2" || found[0].EndedAt == 0 {
 		t.Errorf("the tail has %+v (%v), want all but t-1", found, err)
 	}
@@ -99,7 +99,7 @@ func TestTheTailHasWhatChangedAndWhatItRefunds(t *testing.T) {
 		t.Error(diff)
 	}
 	other, _ := newStore(t)
-	if err := ops.Rewind(t.Context(), store, other, 1, ends); err == nil || !strings.Contains(err.Error(), "another store") {
+	if err := store.Rewind(t.Context(), other, 1, ends); err == nil || !strings.Contains(err.Error(), "another store") {
 		t.Errorf("a repeat that would give an empty tail: %v", err)
 	}
 }
@@ -124,7 +124,7 @@ func TestARejectedRewindChangesNothing(t *testing.T) {
 		{"a gap since the backup", "missed records", empty, 1, first},
 		{"the store as its own tail", "has records already", store, 2, second},
 	} {
-		err := ops.Rewind(t.Context(), store, c.tail, c.backup, c.ends)
+		err := store.Rewind(t.Context(), c.tail, c.backup, c.ends)
 		if err == nil || !strings.Contains(err.Error(), c.want) || content(t, store) != before {
 			t.Errorf("%s: %v, want %q and no change", c.name, err, c.want)
 		}

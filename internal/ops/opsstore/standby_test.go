@@ -42,7 +42,7 @@ func TestAFailoverOfPostgreSQLLosesNoWriteThatWasReported(t *testing.T) {
 	must(primary.Exec(ctx, "CREATE SCHEMA lists"))
 	store := open(t, primary.URL("lists")+"&client_min_messages=error")
 	defer store.Close()
-	must(ops.ConfirmReads(ctx, store)) // It makes the tables.
+	must(store.ConfirmReads(ctx)) // It makes the tables.
 
 	run := ops.Reconciliation{ID: "upload", Tenant: "green", Date: "2026-01-01", State: ops.ReconciliationRunning}
 	changes := ops.NewChanges(1, 0)

@@ -66,7 +66,7 @@ func (t *Topics) Run(ctx context.Context) {
 	}
 	for ctx.Err() == nil {
 		t.failure.Store(nil)
-		err := ops.Alone(ctx, t.Store, t.read)
+		err := t.Store.Alone(ctx, t.read)
 		if ctx.Err() != nil || errors.Is(err, errNewTopics) {
 			continue
 		}
@@ -224,7 +224,7 @@ type filling struct {
 }
 
 func (t *Topics) open(ctx context.Context) (*filling, error) {
-	progress, err := ops.ReadTopics(ctx, t.Store)
+	progress, err := t.Store.ReadTopics(ctx)
 	return &filling{
 		Topics: t, progress: progress, stored: map[int32]ops.Progress{}, chains: map[int32]*chain{}, ready: map[int32][]arrival{},
 		unsaved: map[ops.TopicPartition]map[int64]bool{}, read: map[ops.TopicPartition]int64{},

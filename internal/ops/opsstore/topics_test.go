@@ -172,7 +172,7 @@ func TestTheStoreGoesOnWithoutRecordsThatKafkaHasLost(t *testing.T) {
 	if list, err := store.Transfers(t.Context(), ops.TransferFilter{States: []string{"COMMITTED"}}, ops.Page{}); err != nil || len(list.Items) < 13 {
 		t.Errorf("%d payments are there (%v)", len(list.Items), err)
 	}
-	if topics, err := ops.ReadTopics(t.Context(), store); err != nil || topics.Missing[1] != 2 {
+	if topics, err := store.ReadTopics(t.Context()); err != nil || topics.Missing[1] != 2 {
 		t.Errorf("%v records are said to be missing, and 2 are (%v)", topics.Missing, err)
 	}
 }

@@ -52,7 +52,7 @@ func Sweep(client *sdk.Client, store *ops.Store, stall time.Duration, hasStalled
 }
 
 func (s *paymentSweep) recordLateChanges(ctx context.Context) error {
-	changes, err := ops.ReadLateChanges(ctx, s.store, time.Now().Add(-lateWindow).UnixMilli())
+	changes, err := s.store.ReadLateChanges(ctx, time.Now().Add(-lateWindow).UnixMilli())
 	if err != nil {
 		return err
 	}

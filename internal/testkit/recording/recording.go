@@ -29,7 +29,7 @@ type Exchange struct {
 // Load reads a file of ../shared/recordings beside the repository. It skips the test if the shared folder is missing.
 func Load(t *testing.T, name string) (all []Exchange) {
 	t.Helper()
-	for _, up := range []string{"../../../..", "../../../../.."} {
+	for _, up := range []string{"../../../.."} {
 		if _, err := os.Stat(filepath.Join(up, "shared")); err != nil {
 			continue
 		}

@@ -167,10 +167,10 @@ type storedPayments struct {
 
 // AllNamed implements [Payments].
 func (s storedPayments) AllNamed(ctx context.Context, name string) ([]*model.Payment, error) {
-	return ops.AllPaymentsNamed(ctx, s.store, name)
+	return s.store.AllPaymentsNamed(ctx, name)
 }
 
 // Lineage implements [Payments].
 func (s storedPayments) Lineage(ctx context.Context, p *model.Payment) (*lineage.Lineage, error) {
-	return ops.LineageOf(ctx, s.store, p)
+	return s.store.LineageOf(ctx, p)
 }

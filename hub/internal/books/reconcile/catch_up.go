@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/platform/retry"
 )
 
@@ -49,7 +48,7 @@ func (s *Service) behind(ctx context.Context, partitions int, since time.Time) e
 		return errors.New("the engine reports no partitions")
 	}
 	for partition := 1; partition <= partitions; partition++ {
-		until, err := ops.CompleteUntil(ctx, s.store, int32(partition))
+		until, err := s.store.CompleteUntil(ctx, int32(partition))
 		if err != nil {
 			return err
 		}

@@ -240,7 +240,7 @@ func (c Credit) isSettled(ctx context.Context, t *ops.PaymentRecord, p payment) 
 	if !p.HasLegs {
 		return false, nil
 	}
-	l, err := ops.LineageOf(ctx, c.service.store, t.Payment)
+	l, err := c.service.store.LineageOf(ctx, t.Payment)
 	if err != nil {
 		return false, err
 	}

@@ -108,12 +108,12 @@ func (h storedHistory) Find(ctx context.Context, ids []string) ([]ops.BreakCase,
 }
 
 func (h storedHistory) TimedHolds(ctx context.Context) (map[int64]bool, error) {
-	return ops.TimedHolds(ctx, h.store)
+	return h.store.TimedHolds(ctx)
 }
 
 func (h storedHistory) EachInSuspense(ctx context.Context, tenant string, visit func(ops.Suspense)) error {
 	for page := (ops.Page{Limit: batchSize}); ; {
-		open, err := ops.OpenSuspense(ctx, h.store, ops.Period{}, page)
+		open, err := h.store.OpenSuspense(ctx, ops.Period{}, page)
 		for _, t := range open.Items {
 			for _, held := range t.Details.Suspense {
 				if held.Tenant == tenant && held.Remaining.IsPositive() {

@@ -86,7 +86,7 @@ func inspectStore(ctx context.Context, address string) (storeContents, error) {
 	if err != nil {
 		return storeContents{}, err
 	}
-	usedAt, err := ops.LastUsed(ctx, store)
+	usedAt, err := store.LastUsed(ctx)
 	if err != nil {
 		return storeContents{}, err
 	}
@@ -155,7 +155,7 @@ func (m storeMove) prepareTail(ctx context.Context) (needsRewind bool, err error
 	if err := m.fillUpTo(ctx, m.ends); err != nil {
 		return false, err
 	}
-	isNeeded, err := ops.IsTailNeeded(ctx, m.lists, m.previous)
+	isNeeded, err := m.lists.IsTailNeeded(ctx, m.previous)
 	if err != nil {
 		return false, err
 	}
@@ -184,7 +184,7 @@ func (m storeMove) fillUpTo(ctx context.Context, ends map[int32]int64) error {
 }
 
 func (m storeMove) rewind(ctx context.Context) error {
-	state, err := ops.ReadRewindState(ctx, m.lists)
+	state, err := m.lists.ReadRewindState(ctx)
 	if err == nil && !state.Begun {
 		err = m.catchUp(ctx)
 	}
@@ -192,7 +192,7 @@ func (m storeMove) rewind(ctx context.Context) error {
 		return err
 	}
 	m.progress("rewinding the operations store to backup %d", m.result.ReplayedFrom)
-	return ops.Rewind(ctx, m.lists, m.previous, m.result.ReplayedFrom, m.base)
+	return m.lists.Rewind(ctx, m.previous, m.result.ReplayedFrom, m.base)
 }
 
 // catchUp gives the store all that the archive has. That rebuilds a lost store, and brings what follows the cut into the tail.
@@ -211,7 +211,7 @@ func (m storeMove) catchUp(ctx context.Context) error {
 
 // savepoints returns the base's last position in each partition where the store has reached it.
 func (m storeMove) savepoints(ctx context.Context) (map[int32]int64, error) {
-	passed, err := ops.SavepointPartitions(ctx, m.lists, m.result.ReplayedFrom)
+	passed, err := m.lists.SavepointPartitions(ctx, m.result.ReplayedFrom)
 	reached := maps.Clone(m.base)
 	maps.DeleteFunc(reached, func(partition int32, _ int64) bool { return !slices.Contains(passed, partition) })
 	return reached, err

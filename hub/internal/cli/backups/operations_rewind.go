@@ -55,7 +55,7 @@ func (r *operationsRewind) run(c *cobra.Command, places []string) error {
 		return kit.Failed(rewindName, "--store: "+err.Error(), "")
 	}
 	defer store.Close()
-	earlier, err := ops.ReadRewindState(ctx, store)
+	earlier, err := store.ReadRewindState(ctx)
 	switch {
 	case err != nil:
 		return kit.Failed(rewindName, "--store: "+err.Error(), "")
@@ -72,7 +72,7 @@ func (r *operationsRewind) run(c *cobra.Command, places []string) error {
 		return kit.Failed(rewindName, "--tail: "+err.Error(), "")
 	}
 	defer tail.Close()
-	switch err := ops.Rewind(ctx, store, tail, r.backup, ends); {
+	switch err := store.Rewind(ctx, tail, r.backup, ends); {
 	case errors.Is(err, ops.ErrNoSavepoint):
 		return kit.Failed(rewindName, err.Error(), "use payhub operations rebuild; see docs/guides/operate/backup.md")
 	case err != nil:

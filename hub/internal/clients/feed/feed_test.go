@@ -229,7 +229,7 @@ func TestAResumedCursorRepeatsOnlyTheLastMinutes(t *testing.T) {
 
 // skip moves the store from position 5 to 6 without an event.
 func (s *store) skip(missing int64) {
-	must(s.t, ops.Skip(s.t.Context(), s.Store, 1, 5, ops.Progress{Position: 6, Timestamp: 6}, missing))
+	must(s.t, s.Store.Skip(s.t.Context(), 1, 5, ops.Progress{Position: 6, Timestamp: 6}, missing))
 }
 
 // expire lets the retention delete all events.

@@ -160,7 +160,7 @@ func (f finder) recorded(ctx context.Context, viewer public.Viewer, id string) (
 // payer's tenant, which is the viewer's or that of the request's row.
 func (f finder) rowsOf(ctx context.Context, viewer public.Viewer, id string) ([]ops.Transfer, error) {
 	ids := []string{id, refund.TransferID(viewer.Tenant, id)}
-	rows, err := ops.TransfersByID(ctx, f.Store, ids...)
+	rows, err := f.Store.TransfersByID(ctx, ids...)
 	if err != nil {
 		return nil, err
 	}
@@ -173,7 +173,7 @@ func (f finder) rowsOf(ctx context.Context, viewer public.Viewer, id string) ([]
 	if len(ids) == queried {
 		return rows, nil
 	}
-	return ops.TransfersByID(ctx, f.Store, ids...)
+	return f.Store.TransfersByID(ctx, ids...)
 }
 
 // current returns the payment of a row from the engine, or else the final state that the store has.
@@ -195,7 +195,7 @@ func (f finder) current(ctx context.Context, row ops.Transfer) (found, error) {
 	case row.Payment != nil && row.EndedAt > 0:
 		return found{Payment: row.Payment}, nil
 	case row.Payment == nil && !row.Request:
-		p.Payment, _, err = ops.ReadPayment(ctx, f.Store, key.Tenant, key.Key)
+		p.Payment, _, err = f.Store.ReadPayment(ctx, key.Tenant, key.Key)
 	}
 	return p, err
 }

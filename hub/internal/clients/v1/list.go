@@ -51,7 +51,7 @@ func (h payments) page(r *rest.Request) (paymentList, error) {
 	if err != nil {
 		return paymentList{}, err
 	}
-	rows, err := ops.CallerPayments(r.Context(), h.Store, filter, ops.Page{Limit: limit, After: query.Get("after")})
+	rows, err := h.Store.CallerPayments(r.Context(), filter, ops.Page{Limit: limit, After: query.Get("after")})
 	if errors.Is(err, ops.ErrCursor) {
 		return paymentList{}, rest.Invalid("after", "must be the next of an earlier page")
 	}

@@ -7,7 +7,6 @@ import (
 
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/public"
 )
@@ -21,7 +20,7 @@ func (f finder) byOutsideID(ctx context.Context, viewer public.Viewer, id string
 	transactionID, _, _ := strings.Cut(id, ":") // the store indexes the hub's own references by their first part
 	var matches []string
 	for _, name := range slices.Compact([]string{id, transactionID}) {
-		named, err := ops.PaymentsNamed(ctx, f.Store, name)
+		named, err := f.Store.PaymentsNamed(ctx, name)
 		if err != nil {
 			return found{}, err
 		}

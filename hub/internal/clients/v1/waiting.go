@@ -20,7 +20,7 @@ func (a *API) Waiting(ctx context.Context, tenant, creator string, limit int) (a
 	for _, state := range states {
 		filter, page := ops.CallerFilter{Tenant: tenant, State: state, CreatedBy: creator}, ops.Page{Limit: maxPage}
 		for more := true; more && len(all) < limit; more = page.After != "" {
-			rows, err := ops.CallerPayments(ctx, a.Store, filter, page)
+			rows, err := a.Store.CallerPayments(ctx, filter, page)
 			if err != nil {
 				return nil, err
 			}

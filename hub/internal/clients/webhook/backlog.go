@@ -27,7 +27,7 @@ func (s *Service) readBacklogs(ctx context.Context, tenant string) backlogs {
 	}
 	ctx, cancel := context.WithTimeout(ctx, syncInterval)
 	defer cancel()
-	err := ops.Each(ctx, s.Store, oldestRetried, []any{tenant}, func(r ops.Row) error {
+	err := s.Store.Each(ctx, oldestRetried, []any{tenant}, func(r ops.Row) error {
 		var id string
 		var millis int64
 		err := r.Scan(&id, &millis)
@@ -57,7 +57,7 @@ func (s *Service) Troubled(ctx context.Context, include func(tenant string) bool
 	if s.Store == nil {
 		return nil, nil
 	}
-	queues, err := ops.WebhookQueues(ctx, s.Store)
+	queues, err := s.Store.WebhookQueues(ctx)
 	if err != nil {
 		return nil, err
 	}

@@ -72,7 +72,7 @@ func (c *cluster) open(address string) *ops.Store {
 	store, err := ops.Open(c.t.Context(), address)
 	must(c.t, err)
 	c.t.Cleanup(func() { _ = store.Close() })
-	must(c.t, ops.ConfirmReads(c.t.Context(), store)) // It makes the tables.
+	must(c.t, store.ConfirmReads(c.t.Context())) // It makes the tables.
 	return store
 }
 

@@ -11,7 +11,7 @@ import (
 
 // Recover repeats the changes of webhooks that a store from before a restore has, and the engine lacks. It is idempotent.
 func Recover(ctx context.Context, engine register.Engine, old *ops.Store) error {
-	entries, err := ops.WebhookChanges(ctx, old)
+	entries, err := old.WebhookChanges(ctx)
 	if err != nil {
 		return err
 	}

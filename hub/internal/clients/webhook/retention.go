@@ -18,7 +18,7 @@ const (
 
 // prune deletes what has expired.
 func (s *Service) prune(ctx context.Context) error {
-	queues, err := ops.WebhookQueues(ctx, s.Store)
+	queues, err := s.Store.WebhookQueues(ctx)
 	byTenant := map[string][]ops.WebhookQueue{}
 	for _, q := range queues {
 		byTenant[q.Tenant] = append(byTenant[q.Tenant], q)
@@ -55,7 +55,7 @@ func (s *Service) pruneQueues(ctx context.Context, tenant string, queues []ops.W
 
 // forgetAddresses removes the addresses of long-deleted webhooks from their registers, and then from the store's copy of those.
 func (s *Service) forgetAddresses(ctx context.Context) error {
-	entries, err := ops.WebhookChanges(ctx, s.Store)
+	entries, err := s.Store.WebhookChanges(ctx)
 	if err != nil {
 		return err
 	}
@@ -79,7 +79,7 @@ func (s *Service) forgetAddress(ctx context.Context, w webhook) error {
 	if err != nil {
 		return err
 	}
-	return ops.ForgetWebhook(ctx, s.Store, w.ID)
+	return s.Store.ForgetWebhook(ctx, w.ID)
 }
 
 func (r *registry) hasAddress(id string) bool {

@@ -110,9 +110,9 @@ func checkRetention(t *testing.T, address string) {
 	} {
 		engine.now = engine.now.AddDate(0, 0, step.days)
 		must(t, s.prune(ctx))
-		pending, err := ops.DueWebhooks(ctx, store, engine.now)
+		pending, err := store.DueWebhooks(ctx, engine.now)
 		must(t, err)
-		copied, err := ops.WebhookChanges(ctx, store)
+		copied, err := store.WebhookChanges(ctx)
 		must(t, err)
 		kept := fmt.Sprint(current().changes)
 		for _, entry := range copied {

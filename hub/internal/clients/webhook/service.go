@@ -110,7 +110,7 @@ func (s *Service) Run(ctx context.Context) {
 
 // sync makes the senders match the registers. A tenant without a queue is read only once, because a new webhook opens one.
 func (s *Service) sync(ctx context.Context) {
-	queues, err := ops.WebhookQueues(ctx, s.Store)
+	queues, err := s.Store.WebhookQueues(ctx)
 	if err != nil { // the exporter reports an outage
 		return
 	}
@@ -151,7 +151,7 @@ func (s *Service) wakeDue(ctx context.Context) {
 	if len(s.senders) == 0 {
 		return
 	}
-	due, _ := ops.DueWebhooks(ctx, s.Store, s.Now()) // the next sync repeats it
+	due, _ := s.Store.DueWebhooks(ctx, s.Now()) // the next sync repeats it
 	for _, id := range due {
 		if sender, runs := s.senders[id]; runs {
 			sender.wake.raise()

@@ -252,7 +252,7 @@ func (f *finder) findPayments(ctx context.Context) error {
 	// A payment that changes during the search comes again on a later page.
 	seen := map[ams.Reference]bool{}
 	for last := (ops.Transfer{ChangedAt: f.since}); ; {
-		page, err := ops.TransfersChangedAfter(ctx, f.Store, last.ChangedAt, last.InstanceKey, pageSize)
+		page, err := f.Store.TransfersChangedAfter(ctx, last.ChangedAt, last.InstanceKey, pageSize)
 		if err != nil || len(page) == 0 {
 			return err
 		}

@@ -14,7 +14,6 @@ import (
 	"github.com/payhub/payhub/hub/internal/orders/batch"
 	"github.com/payhub/payhub/hub/internal/orders/payroll"
 	"github.com/payhub/payhub/internal/auth"
-	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment"
 )
 
@@ -189,7 +188,7 @@ func (a *payrollAPI) failedRows(r *request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	disputed, err := ops.Disputed(r.Context(), a.store, s.PayerFSP)
+	disputed, err := a.store.Disputed(r.Context(), s.PayerFSP)
 	if err != nil {
 		return nil, err
 	}

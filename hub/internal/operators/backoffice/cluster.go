@@ -8,8 +8,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-
-	"github.com/payhub/payhub/internal/ops"
 )
 
 // Cluster is the engine as it is now: its nodes, who leads which partition, how far exporters are, and what that means.
@@ -99,7 +97,7 @@ func (a *API) judgedCluster(ctx context.Context) Cluster {
 	if a.store != nil {
 		ctx, cancel := context.WithTimeout(ctx, time.Second)
 		defer cancel()
-		if topics, err := ops.ReadTopics(ctx, a.store); err == nil { // else its exporter says why it does not answer
+		if topics, err := a.store.ReadTopics(ctx); err == nil { // else its exporter says why it does not answer
 			c.Missing = topics.Missing
 		}
 	}

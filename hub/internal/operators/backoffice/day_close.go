@@ -221,7 +221,7 @@ func (a *dayCloseAPI) report(ctx context.Context, name, from string, day *dayclo
 	if name == reportTrialBalance {
 		return calendar.TrialBalance(cmp.Or(from, day.Date), day.Date), nil
 	}
-	open, err := ops.OpenAmountsAt(ctx, a.store, day.Tenant, day.Cutoff())
+	open, err := a.store.OpenAmountsAt(ctx, day.Tenant, day.Cutoff())
 	return calendar.AgedItems(&day.Figures, open), err
 }
 

@@ -48,7 +48,7 @@ func (a *instanceAPI) showDefinition(r *request) (any, error) {
 	}
 	d.XML = ""
 	if withOutcomes {
-		outcomes, err := ops.OutcomesOf(r.Context(), a.store, key)
+		outcomes, err := a.store.OutcomesOf(r.Context(), key)
 		if err != nil {
 			return nil, err
 		}

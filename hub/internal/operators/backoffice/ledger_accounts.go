@@ -170,7 +170,7 @@ func (a *placeAPI) grantsOf(ctx context.Context, tenant string, lines []ams.Line
 	for i, l := range lines {
 		ids[i], _, _ = strings.Cut(string(l.Reference), ":")
 	}
-	byPayment, err := ops.GrantsOf(ctx, a.store, tenant, ids)
+	byPayment, err := a.store.GrantsOf(ctx, tenant, ids)
 	if err != nil {
 		a.log.Warn("the grants of a statement could not be read", "error", err)
 	}

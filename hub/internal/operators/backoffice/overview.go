@@ -37,5 +37,5 @@ func (a *API) showMoney(r *request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return ops.ReadMoney(ctx, a.store, cmp.Or(q.Get("period"), "24h"), a.now())
+	return a.store.ReadMoney(ctx, cmp.Or(q.Get("period"), "24h"), a.now())
 }

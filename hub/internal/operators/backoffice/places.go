@@ -64,7 +64,7 @@ func (a *placeAPI) backlogs(ctx context.Context) (_ map[payment.Place]ops.Backlo
 	}
 	ctx, cancel := context.WithTimeout(ctx, backlogTimeout)
 	defer cancel()
-	backlogs, partial, err := ops.Backlogs(ctx, a.store, maxCounted, a.now())
+	backlogs, partial, err := a.store.Backlogs(ctx, maxCounted, a.now())
 	if err != nil {
 		a.log.Warn("the backlogs of the places cannot be read", "error", err)
 		return nil, true

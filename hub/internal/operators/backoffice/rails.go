@@ -22,7 +22,7 @@ func (a *placeAPI) listRails(r *request) (any, error) {
 	var open map[payment.Place]ops.OpenCount
 	if a.store != nil {
 		var err error
-		open, err = ops.OpenByRail(r.Context(), a.store)
+		open, err = a.store.OpenByRail(r.Context())
 		if err != nil {
 			return nil, err
 		}

@@ -23,7 +23,7 @@ func (a *API) listRejections(r *request) (any, error) {
 		return nil, err
 	}
 	filter := ops.RejectionFilter{RequestID: q.Get("requestId"), Caller: q.Get("caller")}
-	found, err := ops.Rejections(ctx, a.store, filter, ops.Page{Limit: limit, After: q.Get("after")})
+	found, err := a.store.Rejections(ctx, filter, ops.Page{Limit: limit, After: q.Get("after")})
 	maskRejections(ctx, found.Items)
 	return found, err
 }

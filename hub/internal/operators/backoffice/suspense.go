@@ -14,5 +14,5 @@ func (a *transferAPI) listSuspense(r *request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return ops.OpenSuspense(ctx, a.store, ops.Period{}, q.page)
+	return a.store.OpenSuspense(ctx, ops.Period{}, q.page)
 }

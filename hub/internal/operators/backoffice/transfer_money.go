@@ -45,5 +45,5 @@ func (a *API) listReceivables(r *request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return ops.OpenReceivables(ctx, a.store, ops.Period{}, ops.Page{Limit: limit, After: q.Get("after")})
+	return a.store.OpenReceivables(ctx, ops.Period{}, ops.Page{Limit: limit, After: q.Get("after")})
 }

@@ -157,7 +157,7 @@ func (a *transferAPI) addBalance(ctx context.Context, record *paymentRecord, t o
 		record.addBalanceWithoutLegs(t)
 		return nil
 	}
-	l, err := ops.LineageOf(ctx, a.store, t.Payment)
+	l, err := a.store.LineageOf(ctx, t.Payment)
 	if err != nil {
 		return err
 	}

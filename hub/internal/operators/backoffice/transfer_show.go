@@ -72,7 +72,7 @@ func (a *transferAPI) translateLegs(ctx context.Context, t *ops.Transfer) error 
 	if t.Payment != nil || t.Request || t.Details.Debit.Value == "" {
 		return nil
 	}
-	p, instance, err := ops.ReadPayment(ctx, a.store, t.Tenant, t.TransactionID)
+	p, instance, err := a.store.ReadPayment(ctx, t.Tenant, t.TransactionID)
 	if errors.Is(err, ops.ErrNotFound) {
 		return nil
 	}

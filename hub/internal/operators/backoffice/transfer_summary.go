@@ -13,7 +13,7 @@ import (
 // addSequels adds what a payment's own journal does not know: what has left suspense, and what was refunded or returned. Every
 // response with payments passes here, so that all screens show the same status.
 func addSequels(ctx context.Context, store *ops.Store, transfers ...*ops.Transfer) error {
-	if err := ops.AddLateReturns(ctx, store, transfers...); err != nil {
+	if err := store.AddLateReturns(ctx, transfers...); err != nil {
 		return err
 	}
 	if err := noteTakenBack(ctx, store, transfers); err != nil {
@@ -21,14 +21,14 @@ func addSequels(ctx context.Context, store *ops.Store, transfers ...*ops.Transfe
 	}
 	var committed []string
 	for _, t := range transfers {
-		if err := ops.AddSuspense(ctx, store, t); err != nil {
+		if err := store.AddSuspense(ctx, t); err != nil {
 			return err
 		}
 		if t.State == string(contract.Committed) {
 			committed = append(committed, t.TransactionID)
 		}
 	}
-	refunded, err := ops.WithRefunds(ctx, store, committed)
+	refunded, err := store.WithRefunds(ctx, committed)
 	if err != nil {
 		return err
 	}
@@ -51,7 +51,7 @@ func noteTakenBack(ctx context.Context, store *ops.Store, transfers []*ops.Trans
 	for _, t := range transfers {
 		bookings = append(bookings, bookingsOfPayout(t)...)
 	}
-	corrected, err := ops.CorrectedAmong(ctx, store, bookings)
+	corrected, err := store.CorrectedAmong(ctx, bookings)
 	if err != nil {
 		return err
 	}
@@ -59,7 +59,7 @@ func noteTakenBack(ctx context.Context, store *ops.Store, transfers []*ops.Trans
 		if !slices.ContainsFunc(bookingsOfPayout(t), func(id string) bool { return corrected[id] }) {
 			continue
 		}
-		l, err := ops.LineageOf(ctx, store, t.Payment)
+		l, err := store.LineageOf(ctx, t.Payment)
 		if err != nil {
 			return err
 		}
@@ -91,7 +91,7 @@ func refundedOf(ctx context.Context, store *ops.Store, t ops.Transfer) (string, 
 	if t.Payment == nil {
 		return refundedWithoutLegs(ctx, store, t)
 	}
-	l, err := ops.LineageOf(ctx, store, t.Payment)
+	l, err := store.LineageOf(ctx, t.Payment)
 	if err != nil {
 		return "", err
 	}

@@ -41,10 +41,10 @@ func (a *transferAPI) showTimeline(r *request) (any, error) {
 		return nil, err
 	}
 	facts.Rails = a.railsOf(ctx, detail.Transfer)
-	if facts.Webhooks, err = ops.DeliveriesOf(ctx, a.store, detail.Transfer, timeline.ChangeTimes(facts)); err != nil {
+	if facts.Webhooks, err = a.store.DeliveriesOf(ctx, detail.Transfer, timeline.ChangeTimes(facts)); err != nil {
 		return nil, err
 	}
-	if facts.Rejections, err = ops.RejectionsAbout(ctx, a.store, detail.Transfer); err != nil {
+	if facts.Rejections, err = a.store.RejectionsAbout(ctx, detail.Transfer); err != nil {
 		return nil, err
 	}
 	var result Timeline

@@ -45,7 +45,7 @@ func (a *transferAPI) listTransfers(r *request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	found, err := ops.OwnedTransfers(r.Context(), a.store, f, q.page)
+	found, err := a.store.OwnedTransfers(r.Context(), f, q.page)
 	if err != nil {
 		return nil, err
 	}

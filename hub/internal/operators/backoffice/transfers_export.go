@@ -64,7 +64,7 @@ func (a *transferAPI) exportTransfers(r *request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	first, err := ops.OwnedTransfers(r.Context(), a.store, f, ops.Page{Limit: 1000})
+	first, err := a.store.OwnedTransfers(r.Context(), f, ops.Page{Limit: 1000})
 	if err != nil {
 		return nil, err
 	}
@@ -94,7 +94,7 @@ func (a *transferAPI) writeTransfers(ctx context.Context, w io.Writer, f ops.Pay
 			return out.Error()
 		}
 		var err error
-		if page, err = ops.OwnedTransfers(ctx, a.store, f, ops.Page{Limit: 1000, After: page.Next}); err != nil {
+		if page, err = a.store.OwnedTransfers(ctx, f, ops.Page{Limit: 1000, After: page.Next}); err != nil {
 			return err
 		}
 	}

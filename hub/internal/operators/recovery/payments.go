@@ -28,7 +28,7 @@ func (r *run) recoverPayments(ctx context.Context) error {
 	var refunds, requests []ops.Transfer
 	last := ops.Transfer{ChangedAt: r.period().From}
 	for {
-		page, err := ops.TransfersChangedAfter(ctx, r.old, last.ChangedAt, last.InstanceKey, pageSize)
+		page, err := r.old.TransfersChangedAfter(ctx, last.ChangedAt, last.InstanceKey, pageSize)
 		if err != nil {
 			return err
 		}

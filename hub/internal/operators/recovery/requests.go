@@ -21,7 +21,7 @@ import (
 func (r *run) recoverRequest(ctx context.Context, t ops.Transfer) error {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
-	request, err := ops.ReadRequest(ctx, r.old, t.InstanceKey)
+	request, err := r.old.ReadRequest(ctx, t.InstanceKey)
 	if err != nil {
 		return err
 	}

@@ -34,7 +34,7 @@ func ReadFlow(ctx context.Context, store *ops.Store, key int64) (f Flow, _ error
 	if err != nil {
 		return f, err
 	}
-	names, namesErr := ops.ElementNames(ctx, store, instance.DefinitionKey)
+	names, namesErr := store.ElementNames(ctx, instance.DefinitionKey)
 	history, historyErr := store.History(ctx, key)
 	f = Flow{Key: key, CalledBy: instance.ParentElementKey, Names: names, Steps: instance.Steps, History: history}
 	if err := errors.Join(namesErr, historyErr); err != nil || instance.State != ops.Active {

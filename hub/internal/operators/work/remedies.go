@@ -40,7 +40,7 @@ func findSubject(ctx context.Context, store *ops.Store, id string) (*subject, er
 	if err != nil {
 		return nil, err
 	}
-	l, err := ops.LineageOf(ctx, store, t.Payment)
+	l, err := store.LineageOf(ctx, t.Payment)
 	find := func(id string) (*subject, error) { return findSubject(ctx, store, id) }
 	return &subject{Lineage: l, instance: decimal(t.InstanceKey), find: find}, err
 }

@@ -13,7 +13,7 @@ func waits(d Dependencies) source {
 		if d.Overdue == 0 {
 			return nil, nil
 		}
-		overdue, err := ops.OverdueWaits(ctx, d.Store, d.Now().Add(-d.Overdue).UnixMilli())
+		overdue, err := d.Store.OverdueWaits(ctx, d.Now().Add(-d.Overdue).UnixMilli())
 		for _, w := range overdue {
 			if q.covers(ctx, w.Payment.Terms.Owner()) {
 				items = append(items, waitItem(w))

@@ -92,7 +92,7 @@ func (a *Archive) Payment(ctx context.Context, id string, matches func(*payment.
 		}
 		if r.Payment == nil {
 			owner := payment.Terms{Tenant: r.Tenant, PayeeTenant: r.PayeeTenant}.Owner()
-			if r.Payment, _, err = ops.ReadPayment(ctx, a.store, owner, id); err != nil {
+			if r.Payment, _, err = a.store.ReadPayment(ctx, owner, id); err != nil {
 				return Record{}, unavailable(err)
 			}
 		}
@@ -128,7 +128,7 @@ func (a *Archive) records(ctx context.Context, ids ...string) ([]Record, error) 
 	if a == nil {
 		return nil, nil
 	}
-	records, err := ops.TransfersByID(ctx, a.store, ids...)
+	records, err := a.store.TransfersByID(ctx, ids...)
 	if err != nil {
 		return nil, unavailable(err)
 	}
@@ -140,7 +140,7 @@ func (a *Archive) Refunds(ctx context.Context, p *payment.Payment) ([]payment.Re
 	if a == nil {
 		return nil, nil
 	}
-	transfers, err := ops.RefundsOf(ctx, a.store, p.Terms.TransactionID)
+	transfers, err := a.store.RefundsOf(ctx, p.Terms.TransactionID)
 	if err != nil {
 		return nil, unavailable(err)
 	}
@@ -158,7 +158,7 @@ func (a *Archive) Returns(ctx context.Context, id string) ([]*payment.Payment, e
 	if a == nil {
 		return nil, nil
 	}
-	returns, err := ops.ReturnsOf(ctx, a.store, id)
+	returns, err := a.store.ReturnsOf(ctx, id)
 	if err != nil {
 		return nil, unavailable(err)
 	}
@@ -188,7 +188,7 @@ func (a *Archive) Debts(ctx context.Context) ([]ops.Debt, error) {
 	if a == nil {
 		return nil, nil
 	}
-	return ops.Debts(ctx, a.store)
+	return a.store.Debts(ctx)
 }
 
 // EachWithRunningFlow visits the COMMITTED payments whose flow has not ended.
@@ -196,7 +196,7 @@ func (a *Archive) EachWithRunningFlow(ctx context.Context, visit func(p *payment
 	if a == nil {
 		return nil
 	}
-	return ops.EachWithRunningFlow(ctx, a.store, visit)
+	return a.store.EachWithRunningFlow(ctx, visit)
 }
 
 // DebtInCollection returns a receivable that the hub still collects from an account; nil if the store has none.
@@ -204,7 +204,7 @@ func (a *Archive) DebtInCollection(ctx context.Context, tenant, account string) 
 	if a == nil {
 		return nil, nil
 	}
-	debt, err := ops.DebtInCollection(ctx, a.store, tenant, account)
+	debt, err := a.store.DebtInCollection(ctx, tenant, account)
 	if errors.Is(err, ops.ErrNotFound) {
 		return nil, nil
 	}
@@ -222,7 +222,7 @@ const (
 
 // checkComplete fails if the store is known to lack records, any of which may be a refund.
 func (a *Archive) checkComplete(ctx context.Context) error {
-	progress, err := ops.ReadTopics(ctx, a.store)
+	progress, err := a.store.ReadTopics(ctx)
 	if err != nil {
 		return unavailable(err)
 	}

@@ -31,10 +31,10 @@ func (a *Archive) TryBatchUse(ctx context.Context, id string) (batchkey.Use, err
 	})
 }
 
-// Disputed is [ops.Disputed]. A nil archive has no statements.
+// Disputed is [ops.Store.Disputed]. A nil archive has no statements.
 func (a *Archive) Disputed(ctx context.Context, tenant string) (map[string]bool, error) {
 	if a == nil {
 		return nil, nil
 	}
-	return ops.Disputed(ctx, a.store, tenant)
+	return a.store.Disputed(ctx, tenant)
 }

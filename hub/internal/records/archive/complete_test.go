@@ -22,7 +22,7 @@ func TestAStoreThatLacksRecordsIsNotCurrent(t *testing.T) {
 	if err := errors.Join(store.Apply(t.Context(), changes), old.AwaitInstance(t.Context(), 7)); err != nil {
 		t.Fatal(err)
 	}
-	if err := ops.Skip(t.Context(), store, 1, 1, ops.Progress{Position: 5}, 4); err != nil {
+	if err := store.Skip(t.Context(), 1, 1, ops.Progress{Position: 5}, 4); err != nil {
 		t.Fatal(err)
 	}
 	if err := old.AwaitInstance(t.Context(), 7); !errors.Is(err, archive.ErrUnavailable) {

@@ -4,7 +4,6 @@ import (
 	"context"
 
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment"
 )
 
@@ -13,7 +12,7 @@ func (a *Archive) Named(ctx context.Context, reference string) ([]*payment.Payme
 	if a == nil {
 		return nil, nil
 	}
-	named, err := ops.PaymentsNamed(ctx, a.store, reference)
+	named, err := a.store.PaymentsNamed(ctx, reference)
 	if err != nil {
 		return nil, unavailable(err)
 	}

@@ -72,8 +72,8 @@ func (m *storeMetrics) Describe(out chan<- *prometheus.Desc) {
 func (m *storeMetrics) Collect(out chan<- prometheus.Metric) {
 	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second)
 	defer cancel()
-	waiting, err := ops.ReadWaiting(ctx, m.store)
-	topics, failed := ops.ReadTopics(ctx, m.store)
+	waiting, err := m.store.ReadWaiting(ctx)
+	topics, failed := m.store.ReadTopics(ctx)
 	err = errors.Join(err, failed)
 	out <- prometheus.MustNewConstMetric(m.up, prometheus.GaugeValue, boolValue(err == nil))
 	if err != nil {

@@ -111,7 +111,7 @@ func (k *Kinds) Day(ctx context.Context, tenant, date string) (d DayClose, err e
 func (k *Kinds) receivableAges(ctx context.Context, before int64) ([]dayclose.AgeBand, error) {
 	var all []ops.Receivable
 	for page := (ops.Page{Limit: 1000}); ; {
-		open, err := ops.OpenReceivables(ctx, k.Store, ops.Period{To: before}, page)
+		open, err := k.Store.OpenReceivables(ctx, ops.Period{To: before}, page)
 		if all, page.After = append(all, open.Items...), open.Next; err != nil || open.Next == "" {
 			return dayclose.Ages(all, k.Now()), err
 		}

@@ -34,7 +34,7 @@ type funds struct {
 func (k *Kinds) fundsOf(ctx context.Context, p *payment.Payment) (f funds, err error) {
 	if k.Intake == nil {
 		f.policy.PartialRefunds = k.Refunds != nil && k.Refunds.AllowsPartialRefunds(p.Terms.PayeeTenant)
-		f.Lineage, err = ops.LineageOf(ctx, k.Store, p)
+		f.Lineage, err = k.Store.LineageOf(ctx, p)
 		return f, err
 	}
 	if f.book, err = k.Intake.Refunds().OfRecorded(ctx, p); err == nil {

@@ -19,7 +19,7 @@ func Find(ctx context.Context, store *ops.Store, id string) (ops.Transfer, error
 	if err != nil || !t.Request || t.Details.TransferID == "" {
 		return t, err
 	}
-	found, err := ops.TransfersByID(ctx, store, t.Details.TransferID)
+	found, err := store.TransfersByID(ctx, t.Details.TransferID)
 	for _, transfer := range found {
 		makesRefund := transfer.Payment != nil && transfer.Payment.Terms.Refund != nil
 		if makesRefund && transfer.Tenant == t.Tenant { // The payment of a request to pay may be another tenant's.

@@ -13,7 +13,7 @@ import (
 // rootOf returns the payment that has first brought the money of a payment. If the store no longer has that, it is the earliest one left.
 func (k *Kinds) rootOf(ctx context.Context, t ops.Transfer) (ops.Transfer, error) {
 	for lineage.Parent(t.Payment) != "" {
-		found, err := ops.TransfersByID(ctx, k.Store, lineage.Parent(t.Payment))
+		found, err := k.Store.TransfersByID(ctx, lineage.Parent(t.Payment))
 		// Both sides of a scheme's transfer may be on this hub, under one id.
 		isOfTenant := func(l payment.Leg) bool { return l.Tenant == t.Payment.Terms.Owner() }
 		i := slices.IndexFunc(found, func(parent ops.Transfer) bool {

@@ -53,7 +53,7 @@ func (k *Kinds) storedLineage(ctx context.Context, instance int64) (*lineage.Lin
 	if err != nil || t.Payment == nil || t.Payment.Inferred != nil {
 		return nil, err
 	}
-	return ops.LineageOf(ctx, k.Store, t.Payment)
+	return k.Store.LineageOf(ctx, t.Payment)
 }
 
 func whyAmountIsOutdated(l *lineage.Lineage, b ops.Break) string {
@@ -69,7 +69,7 @@ func whyAmountIsOutdated(l *lineage.Lineage, b ops.Break) string {
 
 // mayExplain lists the payments that have the reference of a break's row, and those that adjust its payment. l may be nil.
 func (k *Kinds) mayExplain(ctx context.Context, c ops.BreakCase, l *lineage.Lineage) ([]*payment.Payment, error) {
-	named, err := ops.PaymentsNamed(ctx, k.Store, c.Break.Item.Key)
+	named, err := k.Store.PaymentsNamed(ctx, c.Break.Item.Key)
 	named = slices.DeleteFunc(named, func(p *payment.Payment) bool { return p.Terms.Owner() != c.Tenant })
 	if l != nil {
 		named = append(named, l.Adjustments()...)

@@ -115,7 +115,7 @@ func (k *Kinds) checkNotElsewhere(ctx context.Context, p *payment.Payment, r pay
 
 // checkNotReported rejects a return whose id is the receipt of a return that the rail has reported for another payout.
 func (k *Kinds) checkNotReported(ctx context.Context, p *payment.Payment, r payment.Return) error {
-	named, err := ops.PaymentsNamed(ctx, k.Store, r.ID)
+	named, err := k.Store.PaymentsNamed(ctx, r.ID)
 	for _, booking := range named {
 		other, atRail := booking.Terms.ReturnOf, booking.Leg(payment.PayerLeg)
 		switch {

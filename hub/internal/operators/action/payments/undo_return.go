@@ -66,7 +66,7 @@ func (k *Kinds) planUndo(ctx context.Context, r Correction) (plan action.Plan, i
 
 // soleBooking returns the booking of a payment's return, so that the original's id will do. Any other payment is returned as it is.
 func (k *Kinds) soleBooking(ctx context.Context, t ops.Transfer) (ops.Transfer, error) {
-	if err := ops.AddLateReturns(ctx, k.Store, &t); err != nil {
+	if err := k.Store.AddLateReturns(ctx, &t); err != nil {
 		return t, err
 	}
 	bookings := payment.ReturnBookings(t.Payment)

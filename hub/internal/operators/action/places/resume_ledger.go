@@ -17,7 +17,6 @@ import (
 	"github.com/payhub/payhub/hub/internal/execution/setback"
 	"github.com/payhub/payhub/hub/internal/operators/action"
 	"github.com/payhub/payhub/internal/auth"
-	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment"
 )
 
@@ -107,7 +106,7 @@ func (k *Kinds) findLoss(request context.Context, l stoppedLedger) (repost.Plan,
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
 	defer context.AfterFunc(request, cancel)()
-	if _, err := ops.CompleteUntil(ctx, k.Store, 1); err != nil { // CatchUp would wait minutes for a store that is down.
+	if _, err := k.Store.CompleteUntil(ctx, 1); err != nil { // CatchUp would wait minutes for a store that is down.
 		k.Log.Warn("the operations store cannot be read", "error", err)
 		return repost.Plan{}, action.Unavailable("bring it back, or accept the loss", "a repair needs the operations store, which is down")
 	}
