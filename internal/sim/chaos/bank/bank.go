@@ -68,7 +68,7 @@ func customer(name, holder, phone string, cents int64) ledger.AccountSpec {
 func (b *Bank) Serve(clients []*sdk.Client, log *slog.Logger, more ...sdk.Handler) {
 	ctx, cancel := context.WithCancel(context.Background())
 	b.stop = cancel
-	handlers := append(b.legacyHandlers(), more...)
+	handlers := append(b.amsHandlers(), more...)
 	for i, client := range clients {
 		w := client.NewWorker(handlers, sdk.Name(fmt.Sprintf("bank-%d", i)), sdk.Logger(log))
 		b.workers.Go(func() {
