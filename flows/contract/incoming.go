@@ -22,23 +22,6 @@ func NameIncoming(variables map[string]json.RawMessage) {
 	delete(variables, VarTenant) // the payer's: it is at another institution
 }
 
-// StateOf is the state of a payment from its root variables, a JSON object, whether it began here ([PaymentState]) or a scheme brought it
-// ([IncomingState]).
-//
-// Deprecated: it ignores the payment's journal. Read the status from the payment API.
-func StateOf(variables []byte) Status {
-	var v struct {
-		ID   json.RawMessage `json:"transactionId"`
-		Body struct {
-			ID json.RawMessage `json:"transferId"`
-		} `json:"body"`
-	}
-	if json.Unmarshal(variables, &v) == nil && v.ID == nil && v.Body.ID != nil {
-		return IncomingState(variables)
-	}
-	return PaymentState(variables)
-}
-
 // IncomingState is the state of a transfer that a scheme brought for a customer of ours, from the root variables of its instance, a JSON
 // object. A flow that credits before the scheme has decided keeps transferState at RECEIVED until then.
 // Variables that cannot be read give IN_DOUBT.

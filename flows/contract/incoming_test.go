@@ -29,18 +29,3 @@ func TestIncomingState(t *testing.T) {
 		}
 	}
 }
-
-// Where payments of both kinds are together, each has its own rules.
-func TestStateOf(t *testing.T) {
-	const credited = `"credit":{"outcome":"done"}`
-	for variables, want := range map[string]contract.State{
-		`{"transactionId":"t-1",` + credited + `}`:                                           contract.InDoubt, // the payer is not debited
-		`{"body":{"transferId":"t-1"},` + credited + `}`:                                     contract.Committed,
-		`{"transactionId":"t-1","body":"a text","book":{"outcome":"done"},` + credited + `}`: contract.Committed,
-		`{"body":{"quoteId":"q-1"}}`:                                                         contract.Received,
-	} {
-		if got := contract.StateOf([]byte(variables)); got.State != want {
-			t.Errorf("%s: %+v, not %s", variables, got, want)
-		}
-	}
-}
