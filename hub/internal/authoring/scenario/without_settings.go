@@ -9,7 +9,6 @@ import (
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
@@ -54,7 +53,8 @@ func (r *run) directory() (*tenant.Directory, error) {
 		t := r.Setup.Tenants[id]
 		checks := cmp.Or(t.Checks, &checksSpec{})
 		list = append(list, tenant.Tenant{
-			ID: id, Flow: flows.LocalTransfer, Scheme: cmp.Or(t.Scheme, tenant.SchemeLocal), AccountSystem: "ledger", Systems: t.systems(),
+			ID: id, Flow: contract.PaymentBetweenAccounts, Scheme: cmp.Or(t.Scheme, tenant.SchemeLocal),
+			AccountSystem: "ledger", Systems: t.systems(),
 			Hooks:  *cmp.Or(t.Hooks, &contract.Hooks{}),
 			Checks: tenant.Checks{Strict: checks.Strict, StrictHooks: checks.StrictHooks, ExchangeRates: checks.ExchangeRates},
 			Fees: tenant.Fees{
@@ -68,21 +68,23 @@ func (r *run) directory() (*tenant.Directory, error) {
 // flow returns the id of the process that the case tests.
 func (r *run) flow() string { return cmp.Or(r.Setup.Flow, r.defaultFlow()) }
 
-// defaultFlow is that of a case which names none. Without a rail it is a flow without legs, because existing files rely on its ids.
+// defaultFlow returns the flow that a hub runs for the case's payment if the tenant binds none.
 func (r *run) defaultFlow() string {
 	switch p := r.Setup.Payment; {
-	case p.PayeeRail != "":
-		return contract.PaymentPayout
-	case p.PayerRail != "" && p.Incoming:
+	case p.Incoming:
 		return contract.PaymentIncoming
+	case p.PayeeRail != "" || r.paysOverScheme():
+		return contract.PaymentPayout
 	case p.PayerRail != "":
 		return contract.PaymentCollection
-	case p.Incoming:
-		return flows.MojaloopIncomingTransfer
-	case r.Setup.Tenants[p.Tenant].Scheme == tenant.SchemeMojaloop:
-		return flows.MojaloopTransfer
 	}
-	return flows.LocalTransfer
+	return contract.PaymentBetweenAccounts
+}
+
+// paysOverScheme reports whether the payment leaves over the tenant's scheme, because the case names neither a flow nor a rail.
+func (r *run) paysOverScheme() bool {
+	p := r.Setup.Payment
+	return r.Setup.Flow == "" && p.PayerRail == "" && p.PayeeRail == "" && r.Setup.Tenants[p.Tenant].Scheme == tenant.SchemeMojaloop
 }
 
 // describePayment turns the start of a flow into that of a payment, which passes no entrance.
@@ -113,6 +115,8 @@ func (r *run) withLegs(tenants *tenant.Directory, once sdk.Once, terms payment.T
 		terms.Tenant = terms.PayeeTenant
 	case terms.PayeeRail != "":
 		terms.PayeeTenant = ""
+	case r.paysOverScheme():
+		terms.PayeeTenant, terms.PayeeRail = "", tenant.SchemeMojaloop
 	}
 	once.Tenant, terms.Rules = terms.Owner(), payment.CurrentRules
 	if err := intake.ChooseSystems(tenants, &terms); err != nil {
