@@ -74,7 +74,9 @@ var layers = []layer{
 		"engine/dataformat",
 	}},
 	{"engine/internal/sim/check", []string{"engine/record"}},
-	{"engine/internal/sim/workload", []string{"engine/record", "engine/internal/sim/check", "flows", "flows/contract", "internal/payment"}},
+	{"engine/internal/sim/workload", []string{
+		"engine/record", "engine/internal/sim/check", "flows", "flows/contract", "internal/payment", "internal/testkit/retiredflows",
+	}},
 	{"engine/export", []string{"engine/record", "internal/platform/retry"}},
 	{"engine/partition", []string{
 		"engine/core", "engine/export", "engine/record", "engine/state", "engine/internal/steady", "internal/platform/gather",

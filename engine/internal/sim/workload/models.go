@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"io/fs"
 
-	"github.com/payhub/payhub/flows"
-
 	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/flows"
+	"github.com/payhub/payhub/internal/testkit/retiredflows"
 )
 
 //go:embed models
@@ -37,6 +37,11 @@ func deployment(version int) *record.Deployment {
 	if version == 0 {
 		for _, f := range append(flows.Catalogue(), flows.WithLegs()...) {
 			d.Resources = append(d.Resources, record.DeploymentResource{ResourceName: f.File, Resource: f.BPMN()})
+		}
+		// Payments without legs run on jobs, timers and call activities, which those with legs hardly use.
+		const own = retiredflows.LocalTransfer
+		if _, builtIn := flows.Find(own); !builtIn {
+			d.Resources = append(d.Resources, record.DeploymentResource{ResourceName: own + ".bpmn", Resource: retiredflows.BPMN(own)})
 		}
 	}
 	entries, err := fs.ReadDir(models, "models")

@@ -5,8 +5,8 @@ import (
 
 	"github.com/payhub/payhub/engine/internal/sim/check"
 	"github.com/payhub/payhub/engine/record"
-	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/testkit/retiredflows"
 )
 
 // payment is a transfer as its client knows it.
@@ -20,7 +20,7 @@ type payment struct {
 // creation returns the command that starts the payment.
 func (p *payment) creation(start contract.Start, body string) *record.CreatedOnce {
 	if !p.withLegs {
-		return createdOnce(p.Transaction, flows.LocalTransfer, start, body)
+		return createdOnce(p.Transaction, retiredflows.LocalTransfer, start, body)
 	}
 	v := createdOnce(p.Transaction, contract.PaymentBetweenAccounts, start, body)
 	v.Extras = withJournal(start)

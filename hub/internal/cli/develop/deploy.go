@@ -13,7 +13,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/payhub/payhub/engine/gatewaypb"
-	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/hub/internal/authoring/lint"
 	"github.com/payhub/payhub/hub/internal/cli/kit"
 	"github.com/payhub/payhub/hub/internal/server"
@@ -22,9 +21,11 @@ import (
 // PlaceholderDFSP stands for the tenant in the name and the content of a model.
 const PlaceholderDFSP = lint.Placeholder
 
-// replacedDefaultWarning is for installations that deploy a changed local-transfer, and bind no flow.
-const replacedDefaultWarning = "note: local-transfer has no legs. To be sure that payments run your copy, " +
-	"bind it in the tenant's flows or set hub.defaultFlows to released"
+// retiredDefault is the flow that earlier releases paid with by default. Deploying a copy once changed every tenant's payments.
+const retiredDefault = "local-transfer"
+
+const retiredDefaultNote = "note: a tenant pays with local-transfer only if it binds it: flows: {payment-transfer: local-transfer}. " +
+	"While a changed copy is deployed, the hub rejects the new payments of a tenant that binds no flow"
 
 // Resource is one file to deploy or to check.
 type Resource struct {
@@ -105,8 +106,8 @@ func deployResources(ctx context.Context, a *kit.App, g kit.GatewayClient, resou
 			answer.Forms = append(answer.Forms, deployedVersion{f.GetFormId(), f.GetVersion(), f.GetFormKey()})
 		}
 	}
-	if slices.ContainsFunc(answer.Processes, func(p deployed) bool { return p.BpmnProcessID == flows.LocalTransfer }) {
-		fmt.Fprintln(a.Err, replacedDefaultWarning)
+	if slices.ContainsFunc(answer.Processes, func(p deployed) bool { return p.BpmnProcessID == retiredDefault }) {
+		fmt.Fprintln(a.Err, retiredDefaultNote)
 	}
 	for _, warning := range lint.Warnings(lintResources(ctx, resources, dfsp)) {
 		fmt.Fprintln(a.Err, "warning:", warning)

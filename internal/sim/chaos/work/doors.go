@@ -20,7 +20,6 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/gatewaypb"
-	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/internal/sim/chaos/history"
 )
 
@@ -106,8 +105,10 @@ func (d *Doors) pick(dice *rand.Rand) *Door {
 	return d.All[dice.IntN(len(d.All))]
 }
 
-// record is a gRPC interceptor that writes down every job that is handed out of a payment's own flow: which instance works for
-// which payment.
+// RecordedFlow is the flow without legs that a test may deploy and bind. The jobs of a flow with legs never leave the hub.
+const RecordedFlow = "local-transfer"
+
+// record is a gRPC interceptor that records which instance works for which payment, from each activated job of [RecordedFlow].
 func (d *Doors) record(ctx context.Context, desc *grpc.StreamDesc, conn *grpc.ClientConn, method string, open grpc.Streamer, options ...grpc.CallOption) (grpc.ClientStream, error) {
 	s, err := open(ctx, desc, conn, method, options...)
 	if err != nil {
@@ -140,7 +141,7 @@ func (r *recorded) RecvMsg(m any) error {
 }
 
 func (r *recorded) note(job *gatewaypb.ActivatedJob) {
-	if job.GetBpmnProcessId() != flows.LocalTransfer {
+	if job.GetBpmnProcessId() != RecordedFlow {
 		return
 	}
 	var variables struct{ Request struct{ Key string } }
