@@ -102,6 +102,9 @@ type Input struct {
 	// Format is the data format that the cluster writes, as far as this node knows. A partition that has a newer one in its log keeps
 	// that.
 	Format int
+	// ConfigurationOnly is for a cluster that waits for the raise of its format. Commands has only updates of the cluster's
+	// configuration, which every release reads. Nothing else is processed, and the partition keeps its format.
+	ConfigurationOnly bool
 	// RestoredAt is when this node restored the partition from a backup, in ms since the epoch; 0 if it did not.
 	RestoredAt int64
 	// RestoredFrom is the first position after that backup, or [RestoredElsewhere]. With 0, any later time counts as another restore.
@@ -136,6 +139,10 @@ type Output struct {
 func (c *Core) Decide(in Input) Output {
 	c.overlay.Reset()
 	c.decided = c.cursors
+	if in.ConfigurationOnly {
+		c.step.Begin(in.Now, in.Seed, 0, nil)
+		return c.decideCommands(in.Commands)
+	}
 	raised := 0
 	if in.Format > c.decided.format {
 		raised, c.decided.format = in.Format, in.Format
@@ -149,21 +156,26 @@ func (c *Core) Decide(in Input) Output {
 		c.resume(&in)
 	}
 	c.decideDue(due)
-	for i := range in.Commands {
-		if process.RejectWithoutSteps(c.step, in.Commands[i].RequestID, &in.Commands[i].Record) {
+	return c.decideCommands(in.Commands)
+}
+
+// decideCommands processes the commands, and finishes the decision.
+func (c *Core) decideCommands(commands []Command) Output {
+	for i := range commands {
+		if process.RejectWithoutSteps(c.step, commands[i].RequestID, &commands[i].Record) {
 			continue
 		}
-		if c.decided.format < 2 && process.RejectInFormat1(c.step, in.Commands[i].RequestID, &in.Commands[i].Record) {
+		if c.decided.format < 2 && process.RejectInFormat1(c.step, commands[i].RequestID, &commands[i].Record) {
 			continue
 		}
 		if c.decided.format < 3 {
-			process.DropUserGroups(&in.Commands[i].Record)
+			process.DropUserGroups(&commands[i].Record)
 		}
 		if c.decided.format < record.ActorsFormat {
-			process.DropActor(&in.Commands[i].Record)
+			process.DropActor(&commands[i].Record)
 		}
-		c.step.Take(in.Commands[i].RequestID, in.Commands[i].Record)
-		process.Command(c.step, &in.Commands[i].Record)
+		c.step.Take(commands[i].RequestID, commands[i].Record)
+		process.Command(c.step, &commands[i].Record)
 		c.followUp()
 	}
 	c.decided.followUps = c.decided.followUps || c.step.HasPutOff()

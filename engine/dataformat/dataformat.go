@@ -13,6 +13,9 @@ type Range struct{ Oldest, Newest int }
 // Format 7 allows undoing a return, and settling a difference with a customer. Format 8 allows named grants.
 func Known() Range { return Range{Oldest: 1, Newest: 8} }
 
+// OldestWritten is the oldest data format at which this program executes commands. Older data is read, and raised before the first command.
+const OldestWritten = 8
+
 // Check is an *UnreadableError where the program does not read the format that something has. version is one of payhub that reads
 // it, "": nobody has said.
 func (r Range) Check(what string, format int, version string) error {

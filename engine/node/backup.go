@@ -29,7 +29,7 @@ type BackupConfig struct {
 	Retention time.Duration
 	// ThinAfter is the age from which only the last complete periodic backup of each day in UTC is kept; 0 keeps all.
 	ThinAfter time.Duration
-	// Incremental lets the periodic backups of a day share files, from data format 7 on.
+	// Incremental lets the periodic backups of a day share files.
 	Incremental bool
 	// Archive may be nil. With a method IsDamaged() bool, it keeps an incremental backup from sharing the files of a damaged store.
 	Archive Archive

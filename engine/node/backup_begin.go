@@ -29,6 +29,9 @@ func (b *Backups) begin(ctx context.Context, r requested) error {
 		return backup.Refuse(backup.Unavailable, "%v (try again)", err)
 	}
 	c := b.n.configuration()
+	if err := b.n.AwaitsRaise(); err != nil {
+		return backup.Refuse(backup.Conflict, "%v", err)
+	}
 	if int(c.RoutedPartitions) != len(c.Partitions) {
 		return backup.Refuse(backup.Conflict, "partitions are being added: a backup can be made when that has ended")
 	}
@@ -40,7 +43,7 @@ func (b *Backups) begin(ctx context.Context, r requested) error {
 		ClusterID: c.ClusterID, Version: b.n.config.Program.Zeebe, Partitions: int32(len(c.Partitions)), MessagePartitions: c.MessagePartitions,
 		ConfigurationVersion: c.Version, Configuration: c.Encode(),
 	}
-	if err := b.describe(ctx, description, c.Format); err != nil {
+	if err := b.describe(ctx, description); err != nil {
 		return unreadable(b.config.Store, err)
 	}
 	b.setBegun(r.ID, true)
@@ -56,12 +59,9 @@ func (b *Backups) begin(ctx context.Context, r requested) error {
 	return nil
 }
 
-// incrementalFormat is the first data format whose programs all read a chain of backups.
-const incrementalFormat = 7
-
 // describe writes what a backup is of. One that an operator has requested never expires, so it joins no chain, which it would keep.
-func (b *Backups) describe(ctx context.Context, c backup.Cluster, dataFormat int) error {
-	if !b.config.Incremental || !c.Periodic || dataFormat < incrementalFormat {
+func (b *Backups) describe(ctx context.Context, c backup.Cluster) error {
+	if !b.config.Incremental || !c.Periodic {
 		return backup.Begin(ctx, b.config.Store, c)
 	}
 	monitor, isMonitored := b.config.Archive.(interface{ IsDamaged() bool })

@@ -69,10 +69,10 @@ func (n *Node) handBack(h *Hosted) {
 // better is who should lead a partition that this node leads, if that one is there, has caught up and has
 // a disk that is fit for it.
 func (n *Node) better(h *Hosted) (to raft.ServerID, better bool) {
-	if !h.Partition.Leads() {
+	c := n.configuration()
+	if !h.Partition.Leads() || mustRaise(c) { // the preferred node may execute no commands either
 		return "", false
 	}
-	c := n.configuration()
 	p, ok := c.Partition(h.ID)
 	if !ok {
 		return "", false

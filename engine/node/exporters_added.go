@@ -36,7 +36,7 @@ func (n *Node) copyExporterStatuses(ctx context.Context, to int32) error {
 	}
 }
 
-// release starts the enabled exporters of an added partition, whose bootstrap has copied their statuses.
+// release starts the enabled exporters that were held.
 func (x *exporting) release() {
 	if !x.held.Swap(false) {
 		return

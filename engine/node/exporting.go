@@ -42,7 +42,7 @@ type exporting struct {
 	log       *slog.Logger
 	batches   export.DecodedBatches
 	compared  export.Comparison
-	held      atomic.Bool // the partition is being added, and may lack its exporters' statuses
+	held      atomic.Bool // the partition is being added and may lack its exporters' statuses, or awaits the raise of its format
 
 	mu        sync.Mutex
 	directors map[string]*export.Director // one for each exporter that runs

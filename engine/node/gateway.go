@@ -44,7 +44,7 @@ type Gateway struct {
 }
 
 // OpenGateway joins a cluster as a gateway alone. It returns when it knows the cluster's partitions, which waits for
-// the first node that belongs to one, or with the context's error.
+// the first node that belongs to one and for the raise of an old data format, or with the context's error.
 func OpenGateway(ctx context.Context, c GatewayConfig) (*Gateway, error) {
 	if len(c.Network.ContactPoints) == 0 {
 		return nil, errors.Join(errors.New("a standalone gateway needs contact points (set engine.initialContactPoints to their gossip addresses)"),
@@ -87,11 +87,11 @@ func (g *Gateway) heard(version uint64, document []byte) {
 	wake(g.changed)
 }
 
-// awaitConfiguration waits for the first configuration, and says from time to time what is missing.
+// awaitConfiguration waits for a configuration with a data format that this program writes, and logs from time to time what is missing.
 func (g *Gateway) awaitConfiguration(ctx context.Context) error {
 	say := time.NewTimer(formationFirst)
 	defer say.Stop()
-	for g.known.Load() == nil {
+	for g.known.Load() == nil || mustRaise(g.known.Load()) {
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
@@ -104,8 +104,12 @@ func (g *Gateway) awaitConfiguration(ctx context.Context) error {
 	return nil
 }
 
-// missing says what a gateway waits for that does not know the cluster yet.
+// missing says what a starting gateway waits for.
 func (g *Gateway) missing() string {
+	if c := g.known.Load(); c != nil {
+		return fmt.Sprintf("the upgrade of every member: the cluster writes data format %d, and this version of payhub needs %d",
+			c.Format, dataformat.OldestWritten)
+	}
 	if refused := g.talk.Load().Refused(); refused != "" {
 		return refused
 	}

@@ -75,7 +75,7 @@ func (n *Node) openPartition(id int32, voters []raft.Server) (*Hosted, error) {
 		submit: func(ctx context.Context, c record.Record) (record.Record, error) { return h.Partition.Submit(ctx, c) },
 	}
 	_, bootstrapped := n.configuration().Partition(id)
-	h.exporting.held.Store(!bootstrapped)
+	h.exporting.held.Store(!bootstrapped || mustRaise(n.configuration()))
 	h.Partition = partition.Open(partition.Config{
 		ID: id, Log: h.Replica, Reading: h.Replica.Store().RLocker(), Logger: log,
 		NewMachine:    func() partition.Machine { return h.newCore(count, limits) },

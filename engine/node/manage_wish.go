@@ -49,6 +49,8 @@ type Replica struct {
 // wish is a wish as placement knows it.
 func (n *Node) wish(now *placement.Configuration, w Wish) (placement.Wish, error) {
 	switch {
+	case w.Scale != nil && w.Scale.Partitions > len(now.Partitions) && mustRaise(now):
+		return nil, refuse(FaultConflict, "partitions can be added once every member is upgraded, and the data format is raised")
 	case w.Scale != nil:
 		scale := placement.Scale{Remove: w.Scale.Remove, Partitions: w.Scale.Partitions, ReplicationFactor: w.Scale.ReplicationFactor}
 		for _, id := range w.Scale.Add {

@@ -101,6 +101,7 @@ type Node struct {
 	reconfigured chan struct{}
 	rescue       rescue
 	caughtUp     atomic.Bool
+	raiseBlocker atomic.Pointer[error] // why the last attempt to raise the data format failed
 
 	mu     sync.Mutex
 	hosted map[int32]*Hosted
@@ -116,7 +117,7 @@ type Node struct {
 type Watch struct{ Opened, Closed func(*Hosted) }
 
 // Open starts the node. It returns when the node belongs to a cluster and its partitions are open,
-// which waits for the other nodes at the first start only, or with the context's error.
+// which waits for the other nodes at the first start only, or with the context's error. See also [Node.AwaitsRaise].
 func Open(ctx context.Context, config Config) (*Node, error) {
 	if config.Now == nil {
 		config.Now = time.Now
@@ -167,6 +168,11 @@ func (n *Node) start(ctx context.Context) (err error) {
 	if err := n.form(ctx); err != nil {
 		return err
 	}
+	if n.config.single() && mustRaise(n.configuration()) {
+		if _, err := n.raiseAlone(false); err != nil {
+			return err
+		}
+	}
 	var later *joinsLaterError
 	known := n.configuration()
 	err = n.reconcile()
@@ -188,7 +194,8 @@ func (n *Node) start(ctx context.Context) (err error) {
 	if n.config.single() {
 		return n.awaitLeadership(ctx)
 	}
-	n.tasks.Add(6)
+	n.tasks.Add(7)
+	go n.raiseWhenUpgraded()
 	go n.watchLag()
 	go n.compare()
 	go n.watchDisk()

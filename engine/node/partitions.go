@@ -44,7 +44,7 @@ func (n *Node) reconcile() error {
 	}
 	var gone []*Hosted
 	for _, h := range n.Hosted() {
-		if _, bootstrapped := c.Partition(h.ID); bootstrapped {
+		if _, bootstrapped := c.Partition(h.ID); bootstrapped && !mustRaise(c) {
 			h.exporting.release()
 		}
 		if _, keep := wanted[h.ID]; keep {
@@ -198,6 +198,9 @@ func (n *Node) Ready() error {
 	}
 	if n.abandoned(c) {
 		return &AbandonedError{string(n.log.ServerID())}
+	}
+	if err := n.AwaitsRaise(); err != nil {
+		return err
 	}
 	expected, err := c.Expected()
 	if err != nil {

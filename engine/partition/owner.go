@@ -24,6 +24,9 @@ type owner struct {
 	leaves  bool  // what was put off is left lying, because going on with it makes the engine fail
 	held    int64 // until then time stands still, because what is due makes the engine fail
 	steady  steady.Clock
+	// configurationOnly is [core.Input.ConfigurationOnly]. It is read after the turn's commands were admitted, so it is false if
+	// any other command is among them.
+	configurationOnly bool
 
 	nextID   uint64
 	taken    []*request // whose commands are in the decision in hand, with ids from firstID on
@@ -48,6 +51,8 @@ const (
 	restTime = 10 * time.Millisecond
 	// holdTime is how long time stands still after due work made the engine fail, in ms.
 	holdTime = 5000
+	// raisePoll is how often a partition that awaits the raise of its format checks for it.
+	raisePoll = 50 * time.Millisecond
 	// termBits is where the term stands in request ids, which are in the log and must never be met
 	// again after a change of leader or a restart.
 	termBits = 40
@@ -74,6 +79,7 @@ func (o *owner) run() {
 		if len(o.taken) == 0 {
 			o.p.overload.empty()
 		}
+		o.configurationOnly = o.p.awaitsRaise()
 		o.look()
 		if o.machine == nil {
 			o.refuse(ErrNotLeader)
@@ -224,10 +230,14 @@ func (o *owner) look() {
 	}
 	if o.p.left.Swap(false) {
 		o.p.mu.Lock()
-		queries, internal, gone := o.p.queries, o.p.internal, o.p.gone
-		o.p.queries, o.p.internal, o.p.gone = nil, nil, nil
+		queries, gone := o.p.queries, o.p.gone
+		o.p.queries, o.p.gone = nil, nil
+		if o.configurationOnly {
+			o.p.left.Store(true) // internal commands wait for the raise
+		} else {
+			o.commands, o.p.internal = append(o.commands, o.p.internal...), nil
+		}
 		o.p.mu.Unlock()
-		o.commands = append(o.commands, internal...)
 		for _, id := range gone {
 			delete(o.waiting, id)
 		}
@@ -235,7 +245,9 @@ func (o *owner) look() {
 			o.answer(q)
 		}
 	}
-	o.commands = o.p.streams.drain(o.commands)
+	if !o.configurationOnly {
+		o.commands = o.p.streams.drain(o.commands)
+	}
 }
 
 // turn decides about the commands in hand and what is due, and commits it.
@@ -268,7 +280,7 @@ func (o *owner) decide(commands []core.Command) (out core.Output, cause any) {
 	defer o.p.config.Reading.Unlock()
 	in := core.Input{Now: o.at, Seed: o.p.config.Seed(), Format: o.p.config.Format(), Commands: commands, LeavePutOff: o.leaves}
 	in.RestoredAt, in.RestoredFrom = o.p.config.RestoredAt, o.p.config.RestoredFrom
-	in.Yield = o.pacer.yields(clock())
+	in.Yield, in.ConfigurationOnly = o.pacer.yields(clock()), o.configurationOnly
 	if !o.p.Paused() {
 		in.Streams = &o.p.streams
 	}
@@ -286,7 +298,7 @@ func (o *owner) time(wall int64) int64 {
 // encode returns the log entry of a batch. It is built in a reused buffer and copied once, because the log keeps the entry.
 func (o *owner) encode(b *record.Batch) []byte {
 	o.coded = b.Append(o.coded[:0])
-	if o.p.config.Format() < 2 {
+	if o.configurationOnly { // the first release reads no compressed batch
 		return bytes.Clone(o.coded)
 	}
 	plain := len(o.coded)
@@ -393,72 +405,13 @@ func (o *owner) release() {
 	o.taken, o.commands = o.taken[:0], o.commands[:0]
 }
 
-// isolate finds what made a decision panic, by deciding about each command alone, and sets it
-// aside; the others are committed. When it is not a command but something due, time stands still
-// for a while, so that commands go on.
-func (o *owner) isolate(cause any) {
-	o.p.counts.panics.Add(1)
-	o.build()
-	if _, due := o.decide(nil); due != nil {
-		o.standStill(due)
-	}
-	o.p.streams.release()
-	commands := append([]core.Command(nil), o.commands...)
-	taken := append([]*request(nil), o.taken...)
-	first := o.firstID
-	o.taken, o.commands = o.taken[:0], o.commands[:0]
-	for i, c := range commands {
-		if o.machine == nil { // lost meanwhile
-			if i < len(taken) {
-				taken[i].finish(record.Record{}, ErrNotLeader)
-			}
-			continue
-		}
-		o.commands = append(o.commands[:0], c)
-		if i < len(taken) {
-			o.taken, o.firstID = append(o.taken[:0], taken[i]), first+uint64(i)
-		}
-		out, cause := o.decide(o.commands)
-		if cause == nil {
-			o.commit(out)
-			continue
-		}
-		o.quarantine(c.Record, cause)
-	}
-}
-
-// standStill keeps what is not a command and makes the engine fail from failing every decision:
-// either what earlier decisions put off, which is then left lying while this node leads, or what is
-// due, for which time stands still for a while.
-func (o *owner) standStill(cause any) {
-	o.build()
-	if !o.leaves {
-		o.leaves = true
-		if _, still := o.decide(nil); still == nil {
-			o.p.config.Logger.Error("resuming deferred commands makes the engine fail: they stay unprocessed, and their "+
-				"instances are stalled", "partition", o.p.config.ID, "cause", cause)
-			o.build()
-			return
-		}
-		o.leaves = false
-		o.build()
-	}
-	o.held = o.p.config.Now() + holdTime
-	o.p.config.Logger.Error("processing due work makes the engine fail: timers are stalled", "partition", o.p.config.ID,
-		"for_ms", holdTime, "cause", cause)
-}
-
-// quarantine sets a command aside that makes the engine fail.
-func (o *owner) quarantine(command record.Record, cause any) {
-	o.p.counts.quarantined.Add(1)
-	o.refuse(fmt.Errorf("%w: %s %s with key %d on partition %d: %v (please report this; nothing was changed)",
-		ErrQuarantined, command.ValueType, command.IntentName(), command.Key, o.p.config.ID, cause))
-	o.build()
-}
-
 // finishTurn sets the timer for what is due next.
 func (o *owner) finishTurn() {
 	if o.machine == nil {
+		return
+	}
+	if o.configurationOnly {
+		o.timer.Reset(raisePoll)
 		return
 	}
 	wall := o.p.wall()

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/engine/core"
+	"github.com/payhub/payhub/engine/dataformat"
 	"github.com/payhub/payhub/engine/record"
 )
 
@@ -50,7 +51,8 @@ type Config struct {
 	Now func() int64
 	// Seed feeds what expressions draw at random; a random number.
 	Seed func() uint64
-	// Format is the data format that the cluster writes now; nil: the partition keeps its own.
+	// Format is the data format that the cluster writes now; dataformat.OldestWritten. It only grows. Below that default, the partition
+	// processes nothing but updates of the cluster's configuration.
 	Format func() int
 	// RestoredAt is when this node restored the partition from a backup, in ms since the epoch; 0 if it did not.
 	RestoredAt int64
@@ -98,7 +100,7 @@ func (c *Config) setDefaults() {
 		c.Seed = rand.Uint64
 	}
 	if c.Format == nil {
-		c.Format = func() int { return 0 }
+		c.Format = func() int { return dataformat.OldestWritten }
 	}
 	if c.Reading == nil {
 		c.Reading = &sync.Mutex{}
@@ -193,6 +195,9 @@ func Open(c Config) *Partition {
 
 // Leads tells whether this node decides for the partition now.
 func (p *Partition) Leads() bool { return p.leads.Load() }
+
+// awaitsRaise reports whether the cluster writes a data format at which this program executes no commands.
+func (p *Partition) awaitsRaise() bool { return p.config.Format() < dataformat.OldestWritten }
 
 // request is a command whose caller waits.
 type request struct {

@@ -80,6 +80,9 @@ func startEngine(ctx context.Context, p process, clock *devClock) (store *ops.St
 	engine.Router().Calls().Handle(streamSpansCall, respondWithStreamSpans(n))
 	n.onStop("engine", func(context.Context) error { return engine.Close() })
 	if n.Clustered() {
+		if err := awaitRaise(ctx, n, engine); err != nil {
+			return nil, err
+		}
 		n.background(keys.agree)
 		shareTokens(n, engine)
 	}
@@ -88,6 +91,30 @@ func startEngine(ctx context.Context, p process, clock *devClock) (store *ops.St
 	startRestoreCheck(p, engine, keys)
 	reportEngine(n, engine)
 	return store, nil
+}
+
+// awaitRaise holds the start back while the cluster's data format is too old for this version. The management port and gossip are up,
+// so an operator can see the reason, and remove a lost member.
+func awaitRaise(ctx context.Context, n *node, engine *enginenode.Node) error {
+	poll := time.NewTicker(50 * time.Millisecond)
+	defer poll.Stop()
+	var logged time.Time
+	for reason := engine.AwaitsRaise(); reason != nil; reason = engine.AwaitsRaise() {
+		n.starting(reason.Error())
+		if time.Since(logged) > notReadyLogInterval {
+			logged = time.Now()
+			n.log.Warn("payhub waits for the upgrade of its cluster", "reason", reason)
+		}
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case err := <-n.fatal:
+			return fatalFailure(err)
+		case <-poll.C:
+		}
+	}
+	n.starting("not all parts have started")
+	return nil
 }
 
 // watchPartitions gives each partition that the node opens its commit delay and its metrics.

@@ -29,7 +29,8 @@ const streamWorkers = 512
 
 // joinAsGateway joins a cluster without an engine.
 func joinAsGateway(ctx context.Context, p process) error {
-	p.starting("the gateway looks for its cluster (engine.initialContactPoints names nodes of it)")
+	p.starting("the gateway looks for its cluster (engine.initialContactPoints names nodes of it), " +
+		"or waits for the upgrade of every node (see its log)")
 	peers, err := clusterNetwork(p.node, p.listeners)
 	if err != nil {
 		return err

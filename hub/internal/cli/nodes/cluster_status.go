@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/payhub/payhub/engine/cluster/placement"
+	"github.com/payhub/payhub/engine/dataformat"
 	"github.com/payhub/payhub/engine/gateway/actuator"
 	"github.com/payhub/payhub/hub/internal/cli/kit"
 )
@@ -35,7 +36,11 @@ func clusterText(w io.Writer, t actuator.Topology) {
 	}
 	fmt.Fprintln(w)
 	fmt.Fprintf(w, "data format %d", t.DataFormat)
-	if t.ReadableFormat > t.DataFormat {
+	switch {
+	case t.DataFormat < dataformat.OldestWritten && t.ReadableFormat >= dataformat.OldestWritten:
+		fmt.Fprint(w, "; upgraded nodes execute no commands until every node and gateway is upgraded, which raises the format\n"+
+			"(if a node is lost for good: payhub cluster replace, or payhub cluster scale --remove)")
+	case t.ReadableFormat > t.DataFormat:
 		fmt.Fprintf(w, "; the queried node reads %d (run payhub cluster raise-format once no rollback is planned)", t.ReadableFormat)
 	}
 	fmt.Fprintln(w)
