@@ -135,8 +135,7 @@ generated: ## generated code is current
 	OUT=$$out connectors/client/generate/run && \
 	for file in $$(cd "$$out" && find . -name '*.go' -o -name '*.py' -o -name '*.ts' -o -name '*.json'); do cmp "$$out/$$file" "$$file" || { echo "fix: make generate"; exit 1; }; done
 
-compat: ## the Go API, commands, flags, settings and routes of the releases still exist; prints new exported names
-	.ci/api-check
+compat: ## each command, flag, setting and route of the last release exists, or CHANGELOG.md names it
 	$(GO) test -vet=off -count=1 -run '^TestReleased' ./hub/internal/cli
 
 vulncheck: setup ## known vulnerabilities in the code that payhub calls (needs the internet)

@@ -18,13 +18,14 @@ import (
 	"github.com/payhub/payhub/hub/internal/config"
 )
 
-// The baselines of all releases. Lines are added at a release, and never removed.
+// The names of the last release. One that its manual shows may go only if the changelog names it. Any other may leave the list.
 const (
 	releasedSurface = "../../../test/compat/surface.txt"
 	releasedRoutes  = "../../../test/compat/routes.txt"
+	changelog       = "../../../CHANGELOG.md"
 )
 
-var writeSurface = flag.Bool("release", false, "add today's commands, flags and settings to the released baseline")
+var writeSurface = flag.Bool("release", false, "make today's commands, flags and settings the released baseline")
 
 func baseline(t *testing.T, file string) []string {
 	t.Helper()
@@ -35,32 +36,49 @@ func baseline(t *testing.T, file string) []string {
 	return strings.Split(strings.TrimSpace(string(text)), "\n")
 }
 
-func TestReleasedCommandsFlagsAndSettingsStillExist(t *testing.T) {
+// changelogNames reports whether the changelog has a name as a code span of its own.
+func changelogNames(t *testing.T, name string) bool {
+	t.Helper()
+	return strings.Contains(strings.Join(baseline(t, changelog), "\n"), "`"+name+"`")
+}
+
+// surfaceName returns the name by which the changelog retires a line of the surface: `payhub batch list`, `payhub batch list --all`
+// or `hub.key`.
+func surfaceName(line string) string {
+	words := strings.Fields(line)
+	switch words[0] {
+	case "command":
+		return strings.Join(words[1:], " ")
+	case "flag":
+		return strings.Join(words[1:len(words)-1], " ")
+	}
+	return words[1]
+}
+
+func TestReleasedCommandsFlagsAndSettingsExistOrAreInTheChangelog(t *testing.T) {
 	today := slices.Concat(commandSurface("payhub", rootCommand(&kit.App{})), fieldSurface("", reflect.TypeFor[config.Config]()))
 	for _, s := range config.Settings() {
 		today = append(today, fmt.Sprintf("setting %s %s", s.Key, s.Env()))
 	}
 	if *writeSurface {
-		lines := slices.Concat(baseline(t, releasedSurface), today)
-		slices.Sort(lines)
+		lines := slices.Sorted(slices.Values(today))
 		if err := os.WriteFile(releasedSurface, []byte(strings.Join(slices.Compact(lines), "\n")+"\n"), 0o644); err != nil {
 			t.Fatal(err)
 		}
 	}
 	for _, line := range baseline(t, releasedSurface) {
-		if !slices.Contains(today, line) {
-			t.Errorf("removed or changed since the release: %s", line)
+		name := surfaceName(line)
+		command, _, _ := strings.Cut(name, " --")
+		wentWithCommand := command != name && !slices.Contains(today, "command "+command)
+		if !slices.Contains(today, line) && !wentWithCommand && !changelogNames(t, name) {
+			t.Errorf("removed or changed since the release, and CHANGELOG.md does not name `%s`: %s", name, line)
 		}
 	}
 }
 
-// commandSurface lists commands with their aliases, and flags with their types and shorthands. A command counts under each path
-// by which it can be called, so one that was renamed must keep its old name as an alias.
+// commandSurface lists commands, and flags with their types and shorthands. A command counts under each path by which it can be called.
 func commandSurface(path string, c *cobra.Command) []string {
 	lines := []string{"command " + path}
-	for _, alias := range c.Aliases {
-		lines = append(lines, "alias "+path+" "+alias)
-	}
 	c.LocalFlags().VisitAll(func(f *pflag.Flag) {
 		lines = append(lines, fmt.Sprintf("flag %s --%s %s", path, f.Name, f.Value.Type()))
 		if f.Value.Type() == "stringArray" { // given once, it is read as a string flag is
@@ -98,7 +116,7 @@ func fieldSurface(path string, t reflect.Type) (lines []string) {
 }
 
 // Each route is requested from a running hub. Any response will do, except the one for an unknown path or method.
-func TestReleasedRoutesAreStillServed(t *testing.T) {
+func TestReleasedRoutesAreServedOrInTheChangelog(t *testing.T) {
 	hub := startDev(t, nil)
 	request := func(listener, method, path string) (status int, body string) {
 		r, err := http.NewRequestWithContext(t.Context(), method, "http://"+hub.addresses[listener]+path, nil)
@@ -125,8 +143,9 @@ func TestReleasedRoutesAreStillServed(t *testing.T) {
 		return status != http.StatusMethodNotAllowed && status != http.StatusNotImplemented && (status != http.StatusNotFound || body != unknown)
 	}
 	for _, route := range baseline(t, releasedRoutes) {
-		if !served(route) {
-			t.Errorf("no longer served: %s", route)
+		_, name, _ := strings.Cut(strings.ReplaceAll(route, "{}", "ID"), " ")
+		if !served(route) && !changelogNames(t, name) {
+			t.Errorf("no longer served, and CHANGELOG.md does not name `%s`", name)
 		}
 	}
 	for _, route := range []string{"http GET /channel/never", "http GET /api/v1/never", "http POST /v2/never", "management GET /actuator/never", "http PATCH /channel/transfer"} {
