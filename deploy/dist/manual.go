@@ -11,7 +11,7 @@ import (
 func (t *tree) addManual(dir string) {
 	// The manual refers to the OpenAPI files for the fields of each contract.
 	files := []string{
-		"README.md", "SECURITY.md",
+		"README.md", "CHANGELOG.md", "SECURITY.md",
 		"hub/internal/clients/v1/rest/openapi.yaml", "hub/internal/orders/inbox/openapi.yaml", "adapters/ams/http/openapi.yaml",
 		"connectors/rail/http/openapi.yaml",
 	}

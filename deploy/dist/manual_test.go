@@ -8,7 +8,9 @@ func TestPackagesHaveTheManual(t *testing.T) {
 	if installed.err != nil {
 		t.Fatal(installed.err)
 	}
-	files := []string{"docs/concepts/inbound-messages.md", "docs/images/console-demo.png", "hub/internal/clients/v1/rest/openapi.yaml"}
+	files := []string{
+		"CHANGELOG.md", "docs/concepts/inbound-messages.md", "docs/images/console-demo.png", "hub/internal/clients/v1/rest/openapi.yaml",
+	}
 	for _, file := range files {
 		if len(installed.entries["usr/share/doc/payhub/"+file].content) == 0 {
 			t.Errorf("%s is missing", file)
