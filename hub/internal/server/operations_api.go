@@ -21,7 +21,7 @@ func startOperationsAPI(h *Host, store *ops.Store, payments *paymentParts) (*bac
 	}
 	parts := backoffice.Dependencies{
 		Dependencies: action.Dependencies{
-			Engine: operator{h.Client}, Extensions: operator{h.Client}, Store: store, Log: h.log, Now: time.Now,
+			Engine: operator{h.Client}, Store: store, Log: h.log, Now: time.Now,
 			FourEyes: kinds, ApprovalTime: h.Operations.ApprovalTime,
 		},
 		Timeout: backoffice.DefaultTimeout, Gate: access.Gate(), MaskFields: h.Mask.Fields, StallTimeout: h.Hub.StallTimeout,

@@ -35,7 +35,7 @@ func (o operator) ResolveIncident(ctx context.Context, incidentKey int64) error 
 	return err
 }
 
-// Migrate implements action.Extensions.
+// Migrate implements action.Engine.
 func (o operator) Migrate(ctx context.Context, instance, definition int64, elements map[string]string) error {
 	_, err := o.Gateway().MigrateProcessInstance(ctx, MigrationRequest(instance, definition, elements))
 	return err

@@ -16,9 +16,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/orders/inbox"
-	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/internal/ops"
-	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/platform/periodic"
 )
 
@@ -69,11 +67,7 @@ func startReconciliation(h *Host, store *ops.Store, box *inbox.Inbox) (*reconcil
 		Folder:      filepath.Join(n.Engine.Data, "reconciliation.tmp"), Retention: n.Operations.Retention, Log: n.log, Now: time.Now,
 		DismissalsNeedApproval: slices.Contains(n.Operations.FourEyes, string(contract.ActionSettle)),
 		UploadsNeedApproval:    slices.Contains(n.Operations.FourEyes, string(contract.ActionAcceptStatement)),
-		Upgrading: func(ctx context.Context) (bool, error) {
-			rules, err := intake.Rules(ctx, client)
-			return rules == payment.FirstRules, err
-		},
-		Partitions: partitionCount(client),
+		Partitions:             partitionCount(client),
 	})
 	n.background(r.Serve)
 	n.startJob(periodic.ReconciliationSchedule, func(ctx context.Context, _ time.Time) error { return r.Schedule(ctx) })

@@ -53,7 +53,7 @@ type Engine interface {
 	LookupInstance(ctx context.Context, processInstanceKey int64) (sdk.InstanceView, error)
 }
 
-// Options configure a Service. All but Rails, Retention, Decide, Upgrading and the two about approvals are required.
+// Options configure a Service. All but Rails, Retention, Decide and the two about approvals are required.
 type Options struct {
 	Tenants map[string]Tenant
 	// Rails has the ids of each tenant's rails.
@@ -66,8 +66,6 @@ type Options struct {
 	Receive func(context.Context, contract.Inbound) (contract.Receipt, error)
 	// Decide takes a message out of it again.
 	Decide func(ctx context.Context, key string, d contract.InboxDecision) (got string, settled bool, err error)
-	// Upgrading reports whether some node may not know bookings yet. Its store would drop them.
-	Upgrading func(context.Context) (bool, error)
 	// DismissalsNeedApproval keeps one operator from removing a statement that has open breaks.
 	DismissalsNeedApproval bool
 	// UploadsNeedApproval holds a statement that one operator has uploaded or described until a second user has accepted it.

@@ -15,7 +15,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 )
 
-// Operator carries out what operators ask for. [github.com/payhub/payhub/hub/operations.API] writes it down before, and waits for a second
+// Operator carries out what operators ask for. The back office writes it down before, and waits for a second
 // person where one is needed.
 type Operator interface {
 	// Act gives the action with its result; without one it is not over.

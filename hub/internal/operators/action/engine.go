@@ -8,7 +8,7 @@ import (
 	"github.com/payhub/payhub/internal/platform/retry"
 )
 
-// Engine is what actions need of any engine. Errors are gRPC statuses, with NOT_FOUND for an unknown key.
+// Engine is what actions need of the engine. Errors are gRPC statuses, with NOT_FOUND for an unknown key.
 type Engine interface {
 	Deploy(ctx context.Context, resources ...sdk.Resource) ([]sdk.Definition, error)
 	CreateOnce(ctx context.Context, once sdk.Once) (sdk.Instance, bool, error)
@@ -20,17 +20,11 @@ type Engine interface {
 	MoveToken(ctx context.Context, processInstanceKey, elementInstanceKey int64, to string, variables any) error
 	UpdateJobRetries(ctx context.Context, jobKey int64, retries int32) error
 	ResolveIncident(ctx context.Context, incidentKey int64) error
-}
-
-// Extensions are the further calls of payhub's own engine. One that an engine lacks returns [sdk.ErrNotSupported].
-type Extensions interface {
 	AppendJournal(ctx context.Context, entry sdk.Append) (variables []byte, appended bool, err error)
 	// Claim tells exactly one caller that it has bound a key.
 	Claim(ctx context.Context, key sdk.OnceKey, processInstanceKey int64) (first bool, err error)
 	// Migrate moves an instance to a process definition. elements has the target element id for each source element id.
 	Migrate(ctx context.Context, instance, definition int64, elements map[string]string) error
-	// WritesFormat reports whether the cluster has raised its data format to at least format.
-	WritesFormat(ctx context.Context, format int) (bool, error)
 }
 
 // Poll calls done with a backoff of up to 100 ms, until it returns true or an error. Reaching the limit is no error.

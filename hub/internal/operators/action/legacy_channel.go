@@ -2,11 +2,9 @@ package action
 
 import (
 	"context"
-	"errors"
 
 	"github.com/google/uuid"
 
-	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 )
 
@@ -31,15 +29,7 @@ func (s *Service) Act(ctx context.Context, a contract.OperatorAction) (contract.
 	if err := s.admit(ctx, &d); err != nil {
 		return contract.ActionRecord{}, err
 	}
-	err = s.store(ctx, d.OperatorAction, nil)
-	if errors.Is(err, sdk.ErrNotSupported) && !d.Approval {
-		s.Log.Warn("operator action; Zeebe does not record it, so this line is the only audit record", "action", d.Kind, "id", d.ID, "by", d.By)
-		record := contract.ActionRecord{Action: d.OperatorAction}
-		result, err := s.run(ctx, kind, record)
-		record.Result = &result
-		return record, err
-	}
-	if err != nil {
+	if err := s.store(ctx, d.OperatorAction, nil); err != nil {
 		return contract.ActionRecord{}, err
 	}
 	latest, err := s.Await(ctx, d.ID)

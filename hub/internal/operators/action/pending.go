@@ -58,8 +58,6 @@ func errPending(other contract.OperatorAction) error {
 
 const (
 	entryRequested = "requested"
-	// registerFormat is the first data format of the releases that have registers.
-	registerFormat = 4
 	// claimTTL is how long a claim counts although its action is not stored. It outlasts the request that has made it.
 	claimTTL = 15 * time.Second
 )
@@ -75,23 +73,19 @@ func (s *Service) claimTarget(ctx context.Context, a contract.OperatorAction) er
 	if !a.Approval || s.kinds[a.Kind].Moves != Money || len(a.Targets) != 1 || a.Targets[0].TransactionID == "" {
 		return nil
 	}
-	hasRegisters, err := s.Extensions.WritesFormat(ctx, registerFormat)
-	for isClaimed := !hasRegisters; !isClaimed; isClaimed = !errors.Is(err, sdk.ErrJournalMoved) {
+	err := s.appendClaim(ctx, a)
+	for errors.Is(err, sdk.ErrJournalMoved) {
 		err = s.appendClaim(ctx, a)
 	}
-	if register.IsUnsupported(err) {
+	if IsGone(err) { // An engine without tenants lacks the flow of registers.
 		return nil
 	}
 	return err
 }
 
 func (s *Service) appendClaim(ctx context.Context, a contract.OperatorAction) error {
-	engine := struct {
-		Engine
-		Extensions
-	}{s.Engine, s.Extensions}
 	key := sdk.OnceKey{Tenant: "operations", API: "action.pending", Key: a.Tenant + " " + string(a.Kind) + " " + a.Targets[0].TransactionID}
-	claims := register.Register{Engine: engine, Key: key}
+	claims := register.Register{Engine: s.Engine, Key: key}
 	if err := claims.Append(ctx); err != nil {
 		return err
 	}

@@ -20,8 +20,7 @@ const resultTimeout = 8 * time.Second
 
 // Dependencies are what a [Service] works with.
 type Dependencies struct {
-	Engine     Engine
-	Extensions Extensions
+	Engine Engine
 	// Store is nil on a node without an operations store.
 	Store *ops.Store
 	Log   *slog.Logger

@@ -149,8 +149,6 @@ func (a *API) problem(r *http.Request, err error) *Problem {
 		p = refuse(http.StatusServiceUnavailable,
 			"payments continue unless payhub place list shows their ledger as down; see the log for the error",
 			"the operations store is unavailable")
-	case errors.Is(err, sdk.ErrNotSupported):
-		p = refuse(http.StatusNotImplemented, "use payhub's own engine", "this hub runs on Zeebe, which does not support this operation")
 	case errors.Is(err, context.DeadlineExceeded), r.Context().Err() != nil, code == codes.DeadlineExceeded:
 		p = refuse(http.StatusServiceUnavailable, "filter by state, tenant or time, or retry", "the request timed out after %v", a.timeout)
 	case code == codes.Unavailable, code == codes.ResourceExhausted, code == codes.Aborted:

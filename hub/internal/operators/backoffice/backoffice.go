@@ -30,12 +30,11 @@ import (
 	"github.com/payhub/payhub/hub/internal/orders/returns"
 	"github.com/payhub/payhub/internal/auth/guard"
 	"github.com/payhub/payhub/internal/ops"
-	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/platform/mask"
 )
 
-// Dependencies are what an [API] works with. Log, Now, Timeout and Gate are required. The API has no lists without Store, and no
-// actions without Engine.
+// Dependencies are what an [API] works with. Engine, Log, Now, Timeout, Gate, Doctor and Admin.Client are required. The API has no lists
+// without Store.
 type Dependencies struct {
 	action.Dependencies
 	// Timeout bounds a request.
@@ -46,7 +45,7 @@ type Dependencies struct {
 	// MaskFields names further fields that are masked for viewers.
 	MaskFields []string
 	Tenants    []string
-	// Cluster and Doctor are nil on a node that cannot tell. Doctor gets the cluster, or nil on a node outside it.
+	// Cluster is nil on a node outside the cluster, where Doctor gets nil.
 	Cluster func(context.Context) Cluster
 	Doctor  func(context.Context, *Cluster) Diagnosis
 
@@ -55,7 +54,7 @@ type Dependencies struct {
 	Admin    AdminParts
 }
 
-// DefaultTimeout bounds a request in the standard binary.
+// DefaultTimeout bounds a request.
 const DefaultTimeout = 12 * time.Second
 
 // PaymentParts start and judge payments. They are nil on a node without tenants.
@@ -67,12 +66,10 @@ type PaymentParts struct {
 	// Suspense returns a tenant's suspense account for a currency, or "".
 	Suspense func(tenant string, currency money.Currency) string
 	// Systems finds a tenant's account system.
-	Systems func(tenant string) (ams.System, bool)
-	Returns *returns.Service
-	// BookExpired is as in [payments.Kinds].
-	BookExpired func(context.Context, *payment.Payment, payment.Return) (payment.Booking, error)
-	Exceptions  breaks.ExceptionQueue
-	Reconciler  *reconcile.Service
+	Systems    func(tenant string) (ams.System, bool)
+	Returns    *returns.Service
+	Exceptions breaks.ExceptionQueue
+	Reconciler *reconcile.Service
 }
 
 // PlaceParts are the tenants' account systems and rails. The zero value has none.
@@ -146,12 +143,12 @@ func declareKinds(d Dependencies, actions *action.Service) (k kinds) {
 		systems = func(string) (ams.System, bool) { return nil, false }
 	}
 	k.payments = &payments.Kinds{
-		Store: d.Store, Engine: d.Engine, Extensions: d.Extensions, Tenants: d.Tenants,
+		Store: d.Store, Engine: d.Engine, Tenants: d.Tenants,
 		Refunds: d.Payments.Refunds, Intake: d.Payments.Intake, Systems: systems,
-		Returns: d.Payments.Returns, BookExpired: d.Payments.BookExpired,
-		Client: d.Payments.Client, Suspense: d.Payments.Suspense, Places: &d.Places.Directory,
+		Returns: d.Payments.Returns,
+		Client:  d.Payments.Client, Suspense: d.Payments.Suspense, Places: &d.Places.Directory,
 	}
-	k.instances = &instances.Kinds{Store: d.Store, Engine: d.Engine, Extensions: d.Extensions, MakerChecker: len(d.FourEyes) > 0}
+	k.instances = &instances.Kinds{Store: d.Store, Engine: d.Engine, MakerChecker: len(d.FourEyes) > 0}
 	k.breaks = &breaks.Kinds{
 		Store: d.Store, Payments: k.payments, Rails: d.Places.Rails, Now: d.Now,
 		Exceptions: d.Payments.Exceptions, Reconciler: d.Payments.Reconciler, Submissions: d.Places.Submissions,

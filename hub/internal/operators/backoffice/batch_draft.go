@@ -170,7 +170,7 @@ func (r *request) drafted(id string, warnings []string, err error) (any, error) 
 		return nil, refuse(http.StatusConflict, "use a new one", "%s was already used for other rows", headerCorrelation)
 	case errors.Is(err, batch.ErrNotRetryable):
 		return nil, refuse(http.StatusConflict, "read the failed rows again", "%v", err)
-	case errors.Is(err, batch.ErrNeedsFormat), action.MustWait(err):
+	case action.MustWait(err):
 		return nil, refuse(http.StatusConflict, "repeat the request afterwards", "%v", err)
 	case err == nil:
 		auth.NoteEffect(r.Context(), "batch %s is held for an approval", id)

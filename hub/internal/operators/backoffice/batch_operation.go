@@ -25,8 +25,8 @@ func (a *API) startBatchOperation(request *http.Request, b instances.BatchOperat
 	if err != nil {
 		return "", err
 	}
-	if a.engine == nil || a.store == nil {
-		return "", errNoActions
+	if a.store == nil {
+		return "", action.Unsupported("use a node that has one", "a batch operation needs the operations store")
 	}
 	caller := a.caller(r)
 	if caller.ActionID, err = r.actionID(); err != nil {
@@ -39,9 +39,6 @@ func (a *API) startBatchOperation(request *http.Request, b instances.BatchOperat
 // ControlBatchOperation cancels, suspends or resumes a batch operation. An error is a *Problem.
 func (a *API) ControlBatchOperation(request *http.Request, id string, control action.Control) error {
 	r, err := a.enter(request, Repair)
-	if err == nil && a.engine == nil {
-		err = errNoActions
-	}
 	if err == nil {
 		err = a.actions.Control(r.Context(), a.caller(r), id, control, cmp.Or(r.Header.Get(headerReason), string(control)))
 	}

@@ -17,9 +17,6 @@ import (
 
 // batchResult is the file of a batch with the state of each row: the rows from the log, the states from the operations store.
 func (a *batchAPI) batchResult(ctx context.Context, b *ops.Batch) (any, error) {
-	if a.engine == nil {
-		return nil, refuse(http.StatusNotImplemented, "use a node that reaches the engine", "the rows of a batch are in the engine's log")
-	}
 	ctx = context.WithoutCancel(ctx) // each part has its time; the writer notices when the caller goes
 	_, err := batch.Part(ctx, a.engine, b.Tenant, b.Order.AsSubmitted(), 0)
 	if errors.Is(err, sdk.ErrNotFound) {

@@ -1,9 +1,5 @@
 package backoffice
 
-import (
-	"net/http"
-)
-
 // Diagnosis lists what is unsafe or missing in an installation, as the node that responds sees it.
 type Diagnosis struct {
 	NodeID int `json:"nodeId"`
@@ -47,9 +43,6 @@ type DoctorFinding struct {
 func (a *API) showDiagnosis(r *request) (any, error) {
 	if err := r.plain(); err != nil {
 		return nil, err
-	}
-	if a.doctor == nil {
-		return nil, refuse(http.StatusNotImplemented, "use a node with the role hub", "this node does not examine its installation")
 	}
 	if a.cluster == nil {
 		return a.doctor(r.Context(), nil), nil

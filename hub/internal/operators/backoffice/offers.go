@@ -83,9 +83,6 @@ func (c offerChecker) checkItem(item work.Item) WorkItem {
 	itemErr := c.api.work.Complete(c.list.Context(), &item)
 	item.Mask(func(text string) string { return c.shown(text, "") })
 	checked := WorkItem{Item: item, Offers: []Offer{}}
-	if c.api.engine == nil {
-		return checked
-	}
 	for _, candidate := range item.Candidates {
 		var offer Offer
 		err := itemErr

@@ -3,14 +3,12 @@ package backoffice
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"io"
 	"net/http"
 	"slices"
 	"time"
 
 	"github.com/payhub/payhub/hub/internal/books/dayclose"
-	"github.com/payhub/payhub/hub/internal/operators/action"
 	"github.com/payhub/payhub/hub/internal/operators/work"
 	"github.com/payhub/payhub/hub/internal/orders/batch"
 	"github.com/payhub/payhub/internal/auth"
@@ -39,27 +37,13 @@ const maxWorkPage = 200
 func (a *API) newBoard(overdue time.Duration) *work.Board {
 	payroll, places := a.subjects().payroll, a.kinds.places
 	return work.NewBoard(work.Dependencies{
-		Batches: a.batchEngine(), Now: a.now, Keys: a.kinds.admin.ClientKeys, Webhooks: a.kinds.admin.Webhooks,
+		Batches: a.engine, Now: a.now, Keys: a.kinds.admin.ClientKeys, Webhooks: a.kinds.admin.Webhooks,
 		Store: a.store, Log: a.log, Exceptions: a.kinds.breaks.Exceptions, Overdue: overdue,
 		Places: places.Directory.All, Rails: places.Rails, Submissions: places.Submissions, Engine: a.kinds.admin.Client,
 		HeldBatches: func(ctx context.Context, page ops.Page) (ops.List[batch.Summary], error) {
-			if a.engine == nil {
-				return ops.List[batch.Summary]{}, errors.New("only the engine knows whether a batch is still held")
-			}
 			return payroll.held(ctx, "", page)
 		},
 	})
-}
-
-// batchEngine returns nil on a node without an engine.
-func (a *API) batchEngine() work.BatchEngine {
-	if a.engine == nil {
-		return nil
-	}
-	return struct {
-		action.Engine
-		action.Extensions
-	}{a.engine, a.kinds.payments.Extensions}
 }
 
 // dismissFailedRows serves POST /api/v1/batches/{batchId}/dismiss-failed-rows.
@@ -74,7 +58,7 @@ func (a *API) dismissFailedRows(r *request) (any, error) {
 	if s.Status != batch.Completed {
 		return nil, refuse(http.StatusConflict, "wait until all its rows have ended", "the batch is %s", s.Status)
 	}
-	if err := work.DismissFailedRows(r.Context(), a.batchEngine(), s.PayerFSP, s.BatchID, r.actor); err != nil {
+	if err := work.DismissFailedRows(r.Context(), a.engine, s.PayerFSP, s.BatchID, r.actor); err != nil {
 		return nil, err
 	}
 	auth.NoteEffect(r.Context(), "the failed rows of batch %s are dismissed", s.BatchID)

@@ -3,8 +3,6 @@ package backoffice
 import (
 	"net/http"
 	"slices"
-
-	"github.com/payhub/payhub/hub/internal/operators/action"
 )
 
 // route is one endpoint of the API. Its permission is that of its rule in [auth.HTTPRules].
@@ -58,11 +56,11 @@ func (a *API) subjects() (s subjects) {
 // routes lists the endpoints that this node serves, but for the stream of events.
 func (a *API) routes() []route {
 	s := a.subjects()
-	always := slices.Concat([]route{{"GET /api/v1/doctor", a.showDiagnosis}}, a.needEngine(a.engineRoutes(s), a.kinds.engineActions()))
+	always := slices.Concat([]route{{"GET /api/v1/doctor", a.showDiagnosis}}, a.engineRoutes(s), a.routesOf(a.kinds.engineActions()))
 	if a.store == nil {
 		return always
 	}
-	return slices.Concat(always, a.lists(s), a.needEngine(storeAndEngineRoutes(s), a.kinds.storeActions()), paymentHubEE(s))
+	return slices.Concat(always, a.lists(s), storeAndEngineRoutes(s), a.routesOf(a.kinds.storeActions()), paymentHubEE(s))
 }
 
 // lists need only the operations store.
@@ -159,20 +157,12 @@ func (a *API) engineRoutes(s subjects) []route {
 	}
 }
 
-// needEngine joins routes with those of actions. On a node without an engine, each responds with that cause.
-func (a *API) needEngine(routes []route, actions []actionRoute) []route {
+func (a *API) routesOf(actions []actionRoute) (routes []route) {
 	for _, r := range actions {
 		routes = append(routes, route{r.pattern, a.actionEndpoint(r)})
 	}
-	if a.engine == nil {
-		for i := range routes {
-			routes[i].endpoint = func(*request) (any, error) { return nil, errNoActions }
-		}
-	}
 	return routes
 }
-
-var errNoActions = action.Unsupported("use a node that reaches the engine", "this node does not support operator actions")
 
 // paymentHubEE are the endpoints that only Payment Hub EE's operations-app has. GET /api/v1/transfers speaks its form too.
 func paymentHubEE(s subjects) []route {

@@ -89,7 +89,7 @@ func (a *transferAPI) showRecord(r *request) (any, error) {
 		}
 	}
 	// The engine applies no tenant scope, so it is read only if the store shows the payment's instance to this caller.
-	if record.Incomplete = a.engine == nil || len(detail.Instances) == 0; record.Incomplete {
+	if record.Incomplete = len(detail.Instances) == 0; record.Incomplete {
 		return record, nil
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), recordTimeout)
@@ -105,7 +105,7 @@ func (a *transferAPI) showRecord(r *request) (any, error) {
 		}
 		record.Callbacks, err = a.callbacksOf(ctx, t)
 	}
-	if record.Incomplete = err != nil; record.Incomplete && !errors.Is(err, sdk.ErrNotSupported) && !errors.Is(err, errOtherTenant) {
+	if record.Incomplete = err != nil; record.Incomplete && !errors.Is(err, errOtherTenant) {
 		a.log.Warn("the journal and callbacks of a payment could not be read", "error", err)
 	}
 	return record, nil

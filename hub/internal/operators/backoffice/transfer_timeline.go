@@ -5,7 +5,6 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/internal/operators/action"
 	"github.com/payhub/payhub/hub/internal/operators/timeline"
 	"github.com/payhub/payhub/internal/auth"
@@ -109,15 +108,12 @@ func (t *Timeline) hideFreeText() {
 	}
 }
 
-// callbackAttempts returns none if the callbacks are another tenant's, or if the engine keeps none.
+// callbackAttempts returns none if the callbacks are another tenant's.
 func (a *transferAPI) callbackAttempts(ctx context.Context, t ops.Transfer) (attempts []timeline.Callback, _ error) {
-	if a.engine == nil {
-		return nil, nil
-	}
 	ctx, cancel := context.WithTimeout(ctx, recordTimeout)
 	defer cancel()
 	callbacks, err := a.callbacksOf(ctx, t)
-	if errors.Is(err, errOtherTenant) || errors.Is(err, sdk.ErrNotSupported) {
+	if errors.Is(err, errOtherTenant) {
 		return nil, nil
 	}
 	for _, c := range callbacks {

@@ -71,7 +71,7 @@ func (k *Kinds) UseApproval(ctx context.Context, by string, c Command) (string, 
 			return "", err
 		case !action.RequestedBy(ctx, found.Action, by): // by another user of the same name
 		case found.Agreed() && k.Actions.Now().Before(found.Action.Until):
-			first, err := k.Actions.Extensions.Claim(ctx, sdk.OnceKey{Tenant: "operations", API: apiApprovalUsed, Key: id}, found.InstanceKey)
+			first, err := k.Actions.Engine.Claim(ctx, sdk.OnceKey{Tenant: "operations", API: apiApprovalUsed, Key: id}, found.InstanceKey)
 			if first || err != nil {
 				return id, err
 			}

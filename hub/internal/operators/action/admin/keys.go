@@ -132,11 +132,7 @@ func (k *Kinds) planNewKey(ctx context.Context, r NewKey, change apikeys.Change)
 	if err := change.Key().Check(); err != nil {
 		return action.Plan{}, action.Invalid("%v", err)
 	}
-	isSupported, err := k.Client.WritesFormat(ctx, apikeys.Format)
-	if err == nil && !isSupported {
-		err = action.Conflict("run payhub cluster raise-format", "issued keys need data format %d", apikeys.Format)
-	}
-	return planOf(r.Reason, change), err
+	return planOf(r.Reason, change), nil
 }
 
 func (k *Kinds) planKeyRevocation(ctx context.Context, _ action.Caller, r KeyRevocation) (action.Plan, error) {
@@ -179,7 +175,7 @@ func (k *Kinds) issuedKeys(ctx context.Context, tenant string) (apikeys.Set, err
 	if err := action.CheckTenant(ctx, tenant); err != nil {
 		return apikeys.Set{}, err
 	}
-	if k.Client == nil || !slices.Contains(k.Tenants, tenant) {
+	if !slices.Contains(k.Tenants, tenant) {
 		return apikeys.Set{}, action.NotFound("see hub.tenants", "this node serves no tenant %q", action.Short(tenant))
 	}
 	return k.keyStore().Read(ctx)
@@ -189,7 +185,7 @@ func (k *Kinds) keyStore() apikeys.Store { return apikeys.Store{Engine: k.Client
 
 // ClientKeys lists the keys of the payment clients of all tenants, issued or in this node's file.
 func (k *Kinds) ClientKeys(ctx context.Context) ([]apikeys.Listed, error) {
-	if k.Client == nil || k.FileKeys == nil {
+	if k.FileKeys == nil {
 		return nil, nil
 	}
 	set, err := k.keyStore().Read(ctx)

@@ -2,7 +2,6 @@ package admin
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -18,9 +17,6 @@ func (k *Kinds) keyEffect(ctx context.Context, a contract.OperatorAction) (actio
 	change, err := apikeys.ChangeOf(a)
 	if err != nil {
 		return action.Effect{}, err
-	}
-	if k.Client == nil {
-		return action.Effect{}, errors.New("this node cannot read the issued keys")
 	}
 	set, err := k.keyStore().Read(ctx)
 	if err != nil {

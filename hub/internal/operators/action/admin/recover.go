@@ -49,10 +49,8 @@ func (k *Kinds) planRecovery(ctx context.Context, _ action.Caller, r Recovery) (
 	return action.Plan{Reason: r.Reason, Targets: []contract.ActionTarget{{}}, Details: details}, nil
 }
 
-func (k *Kinds) lastRestore(ctx context.Context) (last restored.Restore, err error) {
-	if k.Client != nil {
-		last, err = restored.Last(ctx, k.Client)
-	}
+func (k *Kinds) lastRestore(ctx context.Context) (restored.Restore, error) {
+	last, err := restored.Last(ctx, k.Client)
 	if err == nil && last.At.IsZero() && last.OtherLog.StoppedAt.IsZero() {
 		err = action.Conflict("no action is needed", "this cluster knows of no restore that needs a recovery")
 	}

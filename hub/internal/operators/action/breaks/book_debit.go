@@ -27,8 +27,8 @@ const validateTimeout = 5 * time.Second
 // addDebit adds the movement of a row that is debited to a customer. The payment cannot fail, because the rail has paid. So its account is
 // checked first, or a typing error would become a receivable.
 func (k *Kinds) addDebit(ctx context.Context, e *action.Effect, t contract.ActionTarget, amount money.Amount) error {
-	if err := k.checkSetFormat(ctx, "a debit"); err != nil {
-		return err
+	if k.Reconciler == nil {
+		return ErrCannotReconcile
 	}
 	system, isKnown := k.Payments.Systems(t.Tenant)
 	switch {

@@ -102,8 +102,8 @@ func (k *Kinds) bookable(ctx context.Context, r *RowBooking) ([]ops.BreakCase, e
 	if err != nil {
 		return nil, err
 	}
-	if err := k.checkFormat(ctx); err != nil {
-		return nil, err
+	if k.Reconciler == nil {
+		return nil, ErrCannotReconcile
 	}
 	for _, c := range cases {
 		problem, err := k.checkBookable(ctx, c, r.As)
@@ -146,20 +146,6 @@ func (k *Kinds) planRows(ctx context.Context, r *RowBooking) (plan action.Plan, 
 	}
 	plan.Details.Amount = new(payment.Wire(sum))
 	return plan, nil
-}
-
-func (k *Kinds) checkFormat(ctx context.Context) error {
-	if k.Reconciler == nil {
-		return ErrCannotReconcile
-	}
-	if k.Reconciler.Upgrading == nil {
-		return nil
-	}
-	upgrading, err := k.Reconciler.Upgrading(ctx)
-	if err == nil && upgrading {
-		return action.Conflict("finish the upgrade with payhub cluster raise-format", "bookings need data format 4")
-	}
-	return err
 }
 
 // checkBookable is [whyNotBookable] with what has happened to the books since the run. A booking that names a payment checks that.

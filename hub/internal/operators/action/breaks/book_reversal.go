@@ -16,8 +16,8 @@ func (k *Kinds) planReversal(ctx context.Context, r Selection) (plan action.Plan
 	if err != nil {
 		return plan, err
 	}
-	if err := k.checkFormat(ctx); err != nil {
-		return plan, err
+	if k.Reconciler == nil {
+		return plan, ErrCannotReconcile
 	}
 	if cases, err = k.withWholeSets(ctx, cases); err != nil {
 		return plan, err

@@ -16,24 +16,6 @@ import (
 	"github.com/payhub/payhub/internal/ops"
 )
 
-// setFormat is the first data format in which every node knows the match of a set, and the debit of a row.
-const setFormat = 8
-
-func (k *Kinds) knowsSets(ctx context.Context) (bool, error) {
-	return k.Payments.Extensions.WritesFormat(ctx, setFormat)
-}
-
-func (k *Kinds) checkSetFormat(ctx context.Context, what string) error {
-	if err := k.checkFormat(ctx); err != nil {
-		return err
-	}
-	isKnown, err := k.knowsSets(ctx)
-	if err == nil && !isKnown {
-		return action.Conflict("finish the upgrade with payhub cluster raise-format", "%s needs data format %d", what, setFormat)
-	}
-	return err
-}
-
 // isSet reports whether a match must add up. That of one row to another payment need not: a new break opens for its difference.
 func (b *RowBooking) isSet(cases []ops.BreakCase) bool {
 	if b.As != contract.BookMatch {
@@ -46,8 +28,8 @@ func (b *RowBooking) isSet(cases []ops.BreakCase) bool {
 
 // planSet plans the match of the rows and payments of some breaks, with further payments.
 func (k *Kinds) planSet(ctx context.Context, r *RowBooking, cases []ops.BreakCase) (plan action.Plan, err error) {
-	if err := k.checkSetFormat(ctx, "a match of a set"); err != nil {
-		return plan, err
+	if k.Reconciler == nil {
+		return plan, ErrCannotReconcile
 	}
 	set, tenant := reconcile.SetRequest{Breaks: cases, Charge: r.Charge}, cases[0].Tenant
 	for _, id := range slices.DeleteFunc(append(r.TransactionIDs, r.TransactionID), func(id string) bool { return id == "" }) {
@@ -100,9 +82,6 @@ func targetsOfSet(
 func (k *Kinds) suggestedSets(ctx context.Context, of ops.BreakCase, charge string, limit int) (all []contract.ActionTarget, _ error) {
 	sets, err := reconcile.SuggestedSets(ctx, k.Store, of, limit)
 	if len(sets) == 0 || err != nil {
-		return nil, err
-	}
-	if isKnown, err := k.knowsSets(ctx); !isKnown || err != nil {
 		return nil, err
 	}
 	matcher, err := reconcile.NewMatcher(ctx, k.Reconciler, of.Tenant)

@@ -3,10 +3,8 @@ package instances
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 
-	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/operators/action"
 	"github.com/payhub/payhub/hub/internal/operators/action/payments"
@@ -143,7 +141,7 @@ func (k *Kinds) cancel(ctx context.Context, _ contract.OperatorAction, t contrac
 	}
 	view, err := k.Engine.LookupInstance(ctx, t.Instance)
 	switch {
-	case action.IsGone(err), errors.Is(err, sdk.ErrNotSupported): // a plain Zeebe cannot be asked
+	case action.IsGone(err):
 		return item, nil
 	case err != nil:
 		return contract.ActionItem{}, err

@@ -12,9 +12,8 @@ import (
 // Kinds declares the actions of this package.
 type Kinds struct {
 	// Store is nil on a node without an operations store, which can only run the actions.
-	Store      *ops.Store
-	Engine     action.Engine
-	Extensions action.Extensions
+	Store  *ops.Store
+	Engine action.Engine
 	// MakerChecker is true if operations.fourEyes lists any kind.
 	MakerChecker bool
 }

@@ -51,7 +51,7 @@ func (k *Kinds) migrate(ctx context.Context, a contract.OperatorAction, t contra
 	case action.IsGone(err) || err == nil && view.Ended:
 		return action.Gone(action.Failed("the instance has ended")), nil
 	case err == nil && view.DefinitionKey != a.Target:
-		err = k.Extensions.Migrate(ctx, t.Instance, a.Target, a.Elements)
+		err = k.Engine.Migrate(ctx, t.Instance, a.Target, a.Elements)
 	}
 	if err != nil {
 		return contract.ActionItem{}, err

@@ -11,7 +11,6 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/operators/action"
-	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/amscall"
@@ -55,9 +54,8 @@ func (k *Kinds) planAssignment(ctx context.Context, _ action.Caller, r Assignmen
 	target := contract.ActionTarget{TransactionID: d.ID(), Tenant: d.leg.Tenant, Instance: d.transfer.InstanceKey, Account: r.Account}
 	k.LookUpHolder(ctx, &target, d.amount)
 	plan := action.Plan{Reason: r.Reason, Targets: []contract.ActionTarget{target}}
-	if k.assignsParts(ctx) { // More may be left by the time of the approval, and the approver has seen this amount.
-		plan.Details.Amount = new(payment.Wire(d.amount))
-	}
+	// More may be left by the time of the approval, and the approver has seen this amount.
+	plan.Details.Amount = new(payment.Wire(d.amount))
 	if d.leg.ID != payment.PayeeLeg {
 		plan.Details.From = d.leg.ID
 	}
@@ -69,7 +67,7 @@ func (k *Kinds) assignmentInputs(ctx context.Context, r Assignment) ([]string, e
 	if err != nil || r.Account != "" {
 		return nil, err
 	}
-	return []string{"account"}, k.checkAssignment(ctx, d)
+	return []string{"account"}, k.checkAssignment(d)
 }
 
 func (k *Kinds) assignmentOutline(ctx context.Context, r Assignment) (action.Plan, error) {
@@ -113,9 +111,6 @@ func (k *Kinds) toAssign(ctx context.Context, r Assignment, leg string) (d drawn
 	if err != nil || !d.amount.IsPositive() || d.amount.Minor > d.leg.Amount.Minor {
 		return d, action.Invalid("amount must be a positive decimal of at most %s", d.leg.Amount)
 	}
-	if !k.assignsParts(ctx) {
-		return d, action.Conflict("finish the upgrade with payhub cluster raise-format", "a part needs data format 5")
-	}
 	return d, nil
 }
 
@@ -128,22 +123,12 @@ func (k *Kinds) storedAssignment(ctx context.Context, a contract.OperatorAction)
 	return d, err
 }
 
-func (k *Kinds) checkAssignment(ctx context.Context, d drawn) error {
+func (k *Kinds) checkAssignment(d drawn) error {
 	planned, err := d.funds.plan(lineage.Request{Kind: lineage.Assignment, Leg: d.leg.ID, Amount: d.amount})
 	if err == nil && planned.Leg != "" { // It is stored as a correction.
-		return k.checkFormat(ctx, d.transfer, intake.CorrectionFormat)
+		return k.checkHasLegs(d.transfer)
 	}
 	return err
-}
-
-// assignsParts reports whether every node reads the amount of an assignment. An older one would assign everything.
-func (k *Kinds) assignsParts(ctx context.Context) bool {
-	const firstFormat = 5
-	if k.Intake == nil {
-		return false
-	}
-	raised, _ := k.Extensions.WritesFormat(ctx, firstFormat) // An error gives false, which is the safe result.
-	return raised
 }
 
 // LookUpHolder sets what the account system knows of a target's account, and returns why that cannot take the money, if so. It leaves
@@ -170,7 +155,7 @@ func (k *Kinds) assignmentEffect(ctx context.Context, a contract.OperatorAction)
 	target := a.Targets[0]
 	d, err := k.storedAssignment(ctx, a)
 	if err == nil {
-		err = k.checkAssignment(ctx, d)
+		err = k.checkAssignment(d)
 	}
 	if err != nil {
 		return action.Effect{}, err
@@ -200,15 +185,15 @@ func (k *Kinds) startAssignment(
 	ctx context.Context, a contract.OperatorAction, t contract.ActionTarget,
 ) (id string, status contract.Status, err error) {
 	ctx = startedBy(ctx, a)
-	if a.Amount == nil {
-		return k.Refunds.Assign(ctx, t.Tenant, t.TransactionID, a.ID, t.Account)
+	if a.Amount == nil { // An action from before data format 5 assigns all that is in suspense.
+		return k.Intake.Assign(ctx, t.Tenant, t.TransactionID, a.ID, t.Account)
 	}
 	d, err := k.storedAssignment(ctx, a)
 	if rejection, isRejected := errors.AsType[*action.Error](err); isRejected {
 		return "", contract.Status{State: contract.Aborted, Reason: rejection.Message}, nil
 	}
-	if err != nil || k.Intake == nil {
-		return "", contract.Status{State: contract.Aborted, Reason: "this hub cannot assign that amount"}, err
+	if err != nil {
+		return "", contract.Status{}, err
 	}
 	return k.Intake.AssignPart(ctx, d.book, d.leg, a.ID, t.Account, d.amount)
 }
@@ -217,7 +202,7 @@ func (k *Kinds) startAssignment(
 func (k *Kinds) assign(
 	ctx context.Context, a contract.OperatorAction, t contract.ActionTarget,
 ) (contract.ActionItem, error) {
-	if k.Refunds == nil {
+	if k.Intake == nil {
 		return action.Failed("this hub has no tenants, so it cannot assign"), nil
 	}
 	return awaitPayment(ctx, func(ctx context.Context) (string, contract.Status, error) { return k.startAssignment(ctx, a, t) })

@@ -2,7 +2,6 @@ package payments
 
 import (
 	"context"
-	"errors"
 	"slices"
 
 	"github.com/payhub/payhub/connectors/sdk"
@@ -60,7 +59,7 @@ func (k *Kinds) planDecision(ctx context.Context, _ action.Caller, d Decision) (
 	switch p := journal.WithLegs(view); {
 	case d.Revise:
 		plan.Approval = true
-		plan.Details, err = k.planRevision(ctx, p, d)
+		plan.Details, err = planRevision(p, d)
 	case p != nil:
 		plan.Details, err = planLegs(p, d)
 	default:
@@ -70,14 +69,13 @@ func (k *Kinds) planDecision(ctx context.Context, _ action.Caller, d Decision) (
 }
 
 // viewOf returns the instance that a decision is about. It is the zero value for a flow that gets the decision as a message, and whose
-// instance the action does not name or the engine cannot show.
+// instance the action does not name or the engine no longer has.
 func (k *Kinds) viewOf(ctx context.Context, a contract.OperatorAction, t contract.ActionTarget) (sdk.InstanceView, error) {
 	if a.Variables != nil || t.Instance == 0 {
 		return sdk.InstanceView{}, nil
 	}
 	view, err := k.Engine.LookupInstance(ctx, t.Instance)
-	cannotShow := action.IsGone(err) || errors.Is(err, sdk.ErrNotSupported)
-	if cannotShow && a.Operation != "" {
+	if action.IsGone(err) && a.Operation != "" {
 		return view, nil
 	}
 	return view, err

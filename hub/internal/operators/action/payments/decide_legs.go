@@ -91,7 +91,7 @@ func (k *Kinds) addLateDebits(ctx context.Context, e *action.Effect, p *payment.
 }
 
 func (k *Kinds) uncovered(ctx context.Context, p *payment.Payment, debit *payment.Leg) (money.Amount, error) {
-	if k.Intake == nil || k.Client == nil {
+	if k.Intake == nil {
 		return money.Amount{}, nil
 	}
 	if allowed, err := (returns.Collector{Engine: k.Client}).MayLeaveUncovered(ctx, debit); !allowed {
@@ -224,6 +224,6 @@ func (k *Kinds) decideLegs(
 		}
 		signal.Reference, signal.WhilePending = o.Reference, a.Pending
 	}
-	_, _, err := k.Extensions.AppendJournal(ctx, sdk.Append{Instance: view.Key, Name: name, Variables: signal, Unique: true, Signal: true})
+	_, _, err := k.Engine.AppendJournal(ctx, sdk.Append{Instance: view.Key, Name: name, Variables: signal, Unique: true, Signal: true})
 	return recorded, err
 }

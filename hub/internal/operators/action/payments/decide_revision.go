@@ -8,7 +8,6 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/execution/places"
 	"github.com/payhub/payhub/hub/internal/operators/action"
-	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
 )
@@ -32,18 +31,14 @@ func revised(p *payment.Payment, decision contract.Decision, name contract.Opera
 		"only a rejection at a rail can be revised, or a success that an operator has decided and from which nothing has followed")
 }
 
-func (k *Kinds) planRevision(ctx context.Context, p *payment.Payment, d Decision) (details contract.ActionDetails, err error) {
+func planRevision(p *payment.Payment, d Decision) (details contract.ActionDetails, err error) {
 	o, err := revised(p, d.Decision, d.Operation)
 	if err != nil {
 		return details, err
 	}
-	raised, err := k.Extensions.WritesFormat(ctx, intake.CorrectionFormat)
-	if err == nil && !raised {
-		err = action.Conflict("finish the upgrade with payhub cluster raise-format", "this needs data format %d", intake.CorrectionFormat)
-	}
 	return contract.ActionDetails{
 		Decision: d.Decision, Operation: OperationName(p, o), Reference: d.Reference, From: string(p.Status().State),
-	}, err
+	}, nil
 }
 
 func (k *Kinds) revisionEffect(a contract.OperatorAction, p *payment.Payment) (action.Effect, error) {
@@ -77,7 +72,7 @@ func (k *Kinds) revise(ctx context.Context, a contract.OperatorAction, view sdk.
 		Reference: o.Reference, Revises: true,
 		Decision: &payment.Decision{Decision: a.Decision, Reference: a.Reference, Reason: a.Reason, By: a.By},
 	}
-	_, _, err = k.Extensions.AppendJournal(ctx, sdk.Append{Instance: view.Key, Name: name, Variables: signal, Unique: true, Signal: true})
+	_, _, err = k.Engine.AppendJournal(ctx, sdk.Append{Instance: view.Key, Name: name, Variables: signal, Unique: true, Signal: true})
 	if err != nil {
 		return recorded, err
 	}

@@ -8,7 +8,6 @@ import (
 
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/operators/action"
-	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/lineage"
@@ -75,7 +74,7 @@ func (k *Kinds) planDifference(ctx context.Context, r Correction) (plan action.P
 	}
 	t, err := OfInstance(ctx, k.Store, found.Break.InstanceKey)
 	if err == nil {
-		err = k.checkFormat(ctx, t, intake.UndoFormat)
+		err = k.checkHasLegs(t)
 	}
 	if err != nil {
 		return plan, err

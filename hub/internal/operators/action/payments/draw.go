@@ -30,12 +30,10 @@ type funds struct {
 	policy lineage.Policy
 }
 
-// fundsOf reads the money of a payment with legs from the engine. A program that does its own wiring has only the store, and no book.
+// fundsOf reads the money of a payment with legs from the engine.
 func (k *Kinds) fundsOf(ctx context.Context, p *payment.Payment) (f funds, err error) {
 	if k.Intake == nil {
-		f.policy.PartialRefunds = k.Refunds != nil && k.Refunds.AllowsPartialRefunds(p.Terms.PayeeTenant)
-		f.Lineage, err = k.Store.LineageOf(ctx, p)
-		return f, err
+		return f, errNoTenants
 	}
 	if f.book, err = k.Intake.Refunds().OfRecorded(ctx, p); err == nil {
 		f.Lineage, f.policy, err = f.book.Read(ctx)

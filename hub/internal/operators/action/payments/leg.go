@@ -75,8 +75,8 @@ func (k *Kinds) Whereabouts(ctx context.Context, t ops.Transfer) (lineage.Wherea
 }
 
 func (k *Kinds) checkHasLegs(t ops.Transfer) error {
-	if k.Intake == nil || k.Client == nil {
-		return action.Unsupported("configure hub.tenants", "this node serves no tenants")
+	if k.Intake == nil {
+		return errNoTenants
 	}
 	if t.Payment == nil || t.Payment.Inferred != nil {
 		return action.Conflict("refund it, or make a new payment", "the payment has run a flow without legs")
@@ -84,24 +84,12 @@ func (k *Kinds) checkHasLegs(t ops.Transfer) error {
 	return nil
 }
 
-// checkFormat is [Kinds.checkHasLegs] for an action that every node must know.
-func (k *Kinds) checkFormat(ctx context.Context, t ops.Transfer, format int) error {
-	if err := k.checkHasLegs(t); err != nil {
-		return err
-	}
-	isRaised, err := k.Extensions.WritesFormat(ctx, format)
-	if err == nil && !isRaised {
-		return action.Conflict("finish the upgrade with payhub cluster raise-format", "this needs data format %d", format)
-	}
-	return err
-}
-
 // findDrawn resolves an order. defaultLeg chooses the leg of an order that names none, and may return nil.
 func (k *Kinds) findDrawn(ctx context.Context, r LegOrder, defaultLeg func(*lineage.Lineage) *payment.Leg) (d drawn, err error) {
 	if d.transfer, err = Find(ctx, k.Store, r.Payment); err != nil {
 		return d, err
 	}
-	if err := k.checkFormat(ctx, d.transfer, intake.CorrectionFormat); err != nil {
+	if err := k.checkHasLegs(d.transfer); err != nil {
 		return d, err
 	}
 	if r.ByHand {
@@ -162,11 +150,8 @@ func (k *Kinds) storedDraw(ctx context.Context, a contract.OperatorAction) (draw
 	if t.Account != "" {
 		other = k.accountLeg(t.Tenant, payment.Role(a.To), t.Account)
 	}
-	c := intake.Correction{Key: a.ID, Leg: d.leg.ID, Amount: d.amount, Other: other}
+	c := intake.Correction{Key: a.ID, Leg: d.leg.ID, Amount: d.amount, Other: other, MayCancel: true}
 	c.ByHand, c.Owed = d.debit == decideByHand, d.debit == decideOwed
-	if c.MayCancel, err = k.Extensions.WritesFormat(ctx, intake.UndoFormat); err != nil {
-		return d, c, err
-	}
 	if t.Break != "" && d.leg.OnRail() {
 		var found difference
 		found, err = k.findDifference(ctx, t.Break)

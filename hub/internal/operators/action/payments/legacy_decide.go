@@ -86,10 +86,6 @@ var endedEffect = map[contract.Decision]string{
 func (k *Kinds) decideEnded(
 	ctx context.Context, a contract.OperatorAction, view sdk.InstanceView,
 ) (contract.ActionItem, error) {
-	journals := struct {
-		action.Engine
-		action.Extensions
-	}{k.Engine, k.Extensions}
 	p := observer.Of(view)
 	if fact := p.Contradiction(a.Decision); fact != "" { // the flow may have gone on while the action waited for approval
 		return action.Failed("the decision cannot be %s: %s", a.Decision, fact), nil
@@ -97,10 +93,10 @@ func (k *Kinds) decideEnded(
 	terms := p.Terms
 	decision := contract.OperatorDecision{Decision: a.Decision, Reference: a.Reference, Reason: a.Reason, By: a.By}
 	if decision.Decision != contract.DecideRetry {
-		_, _, err := journals.AppendJournal(ctx,
+		_, _, err := k.Engine.AppendJournal(ctx,
 			sdk.Append{Instance: view.Key, Name: observer.EntryDecision + a.ID, Variables: decision, Unique: true})
 		if err == nil {
-			err = current.Record(ctx, journals, view.Key)
+			err = current.Record(ctx, k.Engine, view.Key)
 		}
 		ended := contract.EndedPayment{TransactionID: terms.TransactionID, Tenant: terms.Tenant, PayeeTenant: terms.PayeeTenant, CorrelationID: terms.CorrelationID}
 		if err == nil {

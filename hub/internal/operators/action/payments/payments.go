@@ -14,19 +14,18 @@ import (
 	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/internal/orders/returns"
 	"github.com/payhub/payhub/internal/ops"
-	"github.com/payhub/payhub/internal/payment"
 )
 
 // Kinds declares the actions of this package.
 type Kinds struct {
-	Store      *ops.Store
-	Engine     action.Engine
-	Extensions action.Extensions
-	Tenants    []string
-	// Refunds is nil on a node without tenants. Intake is also nil in a program that does its own wiring.
+	Store   *ops.Store
+	Engine  action.Engine
+	Tenants []string
+	// Refunds, Intake, Client and Returns are nil on a node without tenants.
 	Refunds Refunds
 	Intake  *intake.Service
-	// Client starts the payments that get no hooks. It is nil on a node without tenants.
+	Returns *returns.Service
+	// Client starts the payments that get no hooks.
 	Client *sdk.Client
 	// Suspense returns a tenant's suspense account for a currency, or "".
 	Suspense func(tenant string, currency money.Currency) string
@@ -34,13 +33,11 @@ type Kinds struct {
 	Systems func(tenant string) (ams.System, bool)
 	// Places has the account systems and rails of this node.
 	Places *places.Directory
-	// Returns is nil on a node that serves no payments, and in a program that does its own wiring. That may set BookExpired, which books
-	// the return of a payment that has left the engine.
-	Returns     *returns.Service
-	BookExpired func(context.Context, *payment.Payment, payment.Return) (payment.Booking, error)
 }
 
-// Refunds starts the payments that follow from another one. Each method is idempotent for its key. [intake.Service] is one.
+var errNoTenants = action.Unsupported("configure hub.tenants", "this node serves no tenants")
+
+// Refunds starts and reads refunds. Refund is idempotent for its key. [intake.Service] is one.
 type Refunds interface {
 	// Refund has the tenant that was paid give a payment back, and returns the refund's id. Without an amount it is all of the payment.
 	Refund(ctx context.Context, tenant, original, key string, amount *contract.Amount, reason string) (string, error)
@@ -48,8 +45,6 @@ type Refunds interface {
 	RefundOf(ctx context.Context, tenant, original string) (string, contract.Status, error)
 	RefundStatus(ctx context.Context, tenant, id string) (contract.Status, error)
 	AllowsPartialRefunds(tenant string) bool
-	// Assign moves all that a payment has in suspense to an account.
-	Assign(ctx context.Context, tenant, paymentID, key, account string) (id string, status contract.Status, err error)
 }
 
 // All returns the declarations.

@@ -43,7 +43,7 @@ func (h holding) refund() lineage.Request {
 func (k *Kinds) MostRefundable(ctx context.Context, t ops.Transfer) (money.Amount, error) {
 	h, err := k.toRefund(ctx, t, "")
 	if err == nil && h.isElsewhere(h.ID()) {
-		err = k.checkFormat(ctx, t, intake.UndoFormat)
+		err = k.checkHasLegs(t)
 	}
 	if _, isRejected := errors.AsType[*action.Error](err); isRejected {
 		return money.Amount{}, nil
@@ -66,7 +66,7 @@ func (k *Kinds) planFromHolder(ctx context.Context, h holding, r RefundOrder) (a
 	return action.Plan{
 		Reason: cmp.Or(r.Reason, r.Comment), Targets: []contract.ActionTarget{target}, Approval: true,
 		Details: contract.ActionDetails{Amount: cmp.Or(r.Amount, new(payment.Wire(most))), Reference: wanted.Holder, From: wanted.Leg},
-	}, k.checkFormat(ctx, root, intake.UndoFormat)
+	}, k.checkHasLegs(root)
 }
 
 // startRefund starts the refund of an action, or finds it, and returns its id.

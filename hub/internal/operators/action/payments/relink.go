@@ -7,7 +7,6 @@ import (
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/operators/action"
-	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/internal/records/refund"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment"
@@ -19,7 +18,7 @@ const decideRelink contract.Decision = "relink"
 
 // relinkEffect shows both halves of a [payment.Relink], and any row that has paid the other payment again.
 func (k *Kinds) relinkEffect(ctx context.Context, t ops.Transfer, r payment.Return) (action.Effect, error) {
-	if err := k.checkFormat(ctx, t, intake.CorrectionFormat); err != nil {
+	if err := k.checkHasLegs(t); err != nil {
 		return action.Effect{}, err
 	}
 	p := t.Payment
@@ -36,9 +35,7 @@ func (k *Kinds) relinkEffect(ctx context.Context, t ops.Transfer, r payment.Retu
 	if err != nil {
 		return action.Effect{}, err
 	}
-	if wrong.MayCancel, err = k.Extensions.WritesFormat(ctx, intake.UndoFormat); err != nil {
-		return action.Effect{}, err
-	}
+	wrong.MayCancel = true
 	draw, problem, err := wrong.Plan(ctx, p, r)
 	if err != nil {
 		return action.Effect{}, err

@@ -300,7 +300,7 @@ func (k *Kinds) storeReport(ctx context.Context, target contract.ActionTarget, r
 		return payment.Booking{}, err
 	}
 	if k.Returns == nil {
-		return k.storeReportWithoutService(ctx, t, r, key)
+		return payment.Booking{}, errNoTenants
 	}
 	return k.Returns.Report(ctx, t.Payment, r, key)
 }

@@ -13,7 +13,6 @@ import (
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/operators/action"
 	"github.com/payhub/payhub/hub/internal/orders/batch"
-	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/internal/records/refund"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/ops"
@@ -101,7 +100,7 @@ func (k *Kinds) planRedo(ctx context.Context, undoing *payment.Payment, reason s
 
 // toUndo returns the booking of a return with its lineage, if an operator can undo it now.
 func (k *Kinds) toUndo(ctx context.Context, t ops.Transfer) (wrong refund.WrongBooking, l *lineage.Lineage, err error) {
-	if err := k.checkFormat(ctx, t, intake.UndoFormat); err != nil {
+	if err := k.checkHasLegs(t); err != nil {
 		return wrong, nil, err
 	}
 	if wrong, err = k.Intake.Refunds().ToUndo(ctx, t.Payment); err != nil {

@@ -20,7 +20,6 @@ type Kinds struct {
 	Submissions *submission.Service
 	// Ledgers are the built-in ledgers by tenant.
 	Ledgers map[string]*ledger.Ledger
-	// Tenants is nil in a program that does its own wiring.
 	Tenants *tenant.Directory
 	// Store and CatchUp, which waits until the store has all that the log has now, are nil on a node without the operations store.
 	Store   *ops.Store

@@ -1,4 +1,4 @@
-package operations_test
+package backoffice_test
 
 import (
 	"crypto/tls"
@@ -16,7 +16,8 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	rails "github.com/payhub/payhub/hub/internal/execution/places"
-	"github.com/payhub/payhub/hub/operations"
+	"github.com/payhub/payhub/hub/internal/operators/action"
+	"github.com/payhub/payhub/hub/internal/operators/backoffice"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment"
 )
@@ -43,7 +44,7 @@ func TestWhatOperatorsDo(t *testing.T) {
 	} {
 		before, started := len(d.engine.done()), len(d.engine.actions)
 		preview := d.call("POST", c.target+"?dryRun=true", c.body)
-		var p operations.Preview
+		var p action.Preview
 		preview.json(t, &p)
 		if preview.status != 200 || p.Touches == 0 || p.Effect == "" || len(d.engine.done()) != before || len(d.engine.actions) != started {
 			t.Errorf("preview of %s: %d %s; did %q", c.target, preview.status, preview.text, d.engine.done())
@@ -95,7 +96,7 @@ func TestEachTargetHasItsResult(t *testing.T) {
 }
 
 func TestFourEyes(t *testing.T) {
-	d := newDesk(t, operations.FourEyes(time.Hour, contract.ActionCancel))
+	d := newDesk(t, fourEyes(contract.ActionCancel))
 	const target = "/api/v1/instances/300/cancel"
 	a := d.acts(202, target, because, "X-Operator: grace")
 	path := "/api/v1/actions/" + a.Action.ID
@@ -127,7 +128,7 @@ func TestFourEyes(t *testing.T) {
 
 // Two people who ask for the same would get two yeses, and it would be done twice.
 func TestWhatWaitsIsNotAskedForAgain(t *testing.T) {
-	d := newDesk(t, operations.FourEyes(time.Hour, contract.ActionCancel))
+	d := newDesk(t, fourEyes(contract.ActionCancel))
 	const target = "/api/v1/instances/300/cancel"
 	first := d.acts(202, target, because, "X-Operator: grace", "X-CorrelationID: click-1")
 	text, err := json.Marshal(first.Action)
@@ -178,7 +179,7 @@ func TestWhoMayAct(t *testing.T) {
 	if got := d.call("GET", "/api/v1/overview", "", "Sec-Fetch-Site: cross-site"); got.status != 200 {
 		t.Errorf("a link from elsewhere: %d", got.status)
 	}
-	readers := newDesk(t, operations.Authorize(operations.ReadOnly))
+	readers := newDesk(t, gatedBy(backoffice.ReadOnly))
 	if got := readers.call("POST", target, because); got.status != http.StatusForbidden || !strings.Contains(got.text, "repair") {
 		t.Errorf("without the permission: %d %s", got.status, got.text)
 	}
@@ -193,84 +194,84 @@ func TestWhoMayAct(t *testing.T) {
 // Every endpoint asks the gate, and for the permission that belongs to what it does. What acts is listed here once more: a new line
 // there that only needs Read is noticed.
 func TestEveryEndpointAsksTheGate(t *testing.T) {
-	acts := map[string]operations.Permission{
-		"POST /api/v1/transfers/{id}/retry":      operations.Repair,
-		"POST /api/v1/incidents/resolve":         operations.Repair,
-		"POST /api/v1/incidents/{key}/resolve":   operations.Repair,
-		"POST /api/v1/instances/cancel":          operations.Repair,
-		"POST /api/v1/instances/migrate":         operations.Repair,
-		"POST /api/v1/instances/{key}/cancel":    operations.Repair,
-		"POST /api/v1/instances/{key}/variables": operations.Repair,
-		"POST /api/v1/instances/{key}/move":      operations.Repair,
-		"POST /api/v1/reconciliations":           operations.Repair,
-		"POST /api/v1/transfers/{id}/decide":     operations.Money,
-		"POST /api/v1/transfers/{id}/refund":     operations.Money,
-		"POST /api/v1/transfer/{id}/refund":      operations.Money,
-		"POST /api/v1/actions/{id}/approve":      operations.Approve,
-		"POST /api/v1/actions/{id}/refuse":       operations.Approve,
-		"POST /api/v1/inbox/{key}/{action}":      operations.Money,
-		"POST /api/v1/transfers":                 operations.Read, // asks for the states of many
-		"POST /api/v1/transactionRequests":       operations.Read,
+	acts := map[string]backoffice.Permission{
+		"POST /api/v1/transfers/{id}/retry":      backoffice.Repair,
+		"POST /api/v1/incidents/resolve":         backoffice.Repair,
+		"POST /api/v1/incidents/{key}/resolve":   backoffice.Repair,
+		"POST /api/v1/instances/cancel":          backoffice.Repair,
+		"POST /api/v1/instances/migrate":         backoffice.Repair,
+		"POST /api/v1/instances/{key}/cancel":    backoffice.Repair,
+		"POST /api/v1/instances/{key}/variables": backoffice.Repair,
+		"POST /api/v1/instances/{key}/move":      backoffice.Repair,
+		"POST /api/v1/reconciliations":           backoffice.Repair,
+		"POST /api/v1/transfers/{id}/decide":     backoffice.Money,
+		"POST /api/v1/transfers/{id}/refund":     backoffice.Money,
+		"POST /api/v1/transfer/{id}/refund":      backoffice.Money,
+		"POST /api/v1/actions/{id}/approve":      backoffice.Approve,
+		"POST /api/v1/actions/{id}/refuse":       backoffice.Approve,
+		"POST /api/v1/inbox/{key}/{action}":      backoffice.Money,
+		"POST /api/v1/transfers":                 backoffice.Read, // asks for the states of many
+		"POST /api/v1/transactionRequests":       backoffice.Read,
 
-		"POST /api/v1/breaks/assign":                   operations.Repair,
-		"POST /api/v1/statements/preview":              operations.Repair,
-		"POST /api/v1/breaks/book":                     operations.Money,
-		"POST /api/v1/breaks/reverse":                  operations.Money,
-		"POST /api/v1/booking-rules/{tenant}/{id}/end": operations.Money,
-		"POST /api/v1/reconciliations/{id}/withdraw":   operations.Money,
-		"POST /api/v1/reconciliations/{id}/accept":     operations.Money,
-		"POST /api/v1/breaks/note":                     operations.Repair,
-		"POST /api/v1/breaks/dismiss":                  operations.Money,
-		"POST /api/v1/breaks/compensate":               operations.Money,
-		"POST /api/v1/breaks/refund":                   operations.Money,
-		"POST /api/v1/day-closes/{tenant}/{date}/sign": operations.Money,
+		"POST /api/v1/breaks/assign":                   backoffice.Repair,
+		"POST /api/v1/statements/preview":              backoffice.Repair,
+		"POST /api/v1/breaks/book":                     backoffice.Money,
+		"POST /api/v1/breaks/reverse":                  backoffice.Money,
+		"POST /api/v1/booking-rules/{tenant}/{id}/end": backoffice.Money,
+		"POST /api/v1/reconciliations/{id}/withdraw":   backoffice.Money,
+		"POST /api/v1/reconciliations/{id}/accept":     backoffice.Money,
+		"POST /api/v1/breaks/note":                     backoffice.Repair,
+		"POST /api/v1/breaks/dismiss":                  backoffice.Money,
+		"POST /api/v1/breaks/compensate":               backoffice.Money,
+		"POST /api/v1/breaks/refund":                   backoffice.Money,
+		"POST /api/v1/day-closes/{tenant}/{date}/sign": backoffice.Money,
 
-		"POST /api/v1/batches":                            operations.Money,
-		"POST /api/v1/batches/{batchId}/retry":            operations.Money,
-		"POST /api/v1/batches/{batchId}/approve":          operations.Money,
-		"POST /api/v1/batches/{batchId}/approve-new-rows": operations.Money,
-		"POST /api/v1/batches/{batchId}/reject":           operations.Money,
+		"POST /api/v1/batches":                            backoffice.Money,
+		"POST /api/v1/batches/{batchId}/retry":            backoffice.Money,
+		"POST /api/v1/batches/{batchId}/approve":          backoffice.Money,
+		"POST /api/v1/batches/{batchId}/approve-new-rows": backoffice.Money,
+		"POST /api/v1/batches/{batchId}/reject":           backoffice.Money,
 
-		"POST /api/v1/batches/{batchId}/dismiss-failed-rows":      operations.Money,
-		"GET /api/v1/ledgers/{tenant}/accounts/{account}/entries": operations.Repair,
+		"POST /api/v1/batches/{batchId}/dismiss-failed-rows":      backoffice.Money,
+		"GET /api/v1/ledgers/{tenant}/accounts/{account}/entries": backoffice.Repair,
 
-		"POST /api/v1/settings":      operations.Administer,
-		"POST /api/v1/lint":          operations.Read,
-		"POST /api/v1/recovery":      operations.Money,
-		"POST /api/v1/recovery/skip": operations.Money,
+		"POST /api/v1/settings":      backoffice.Administer,
+		"POST /api/v1/lint":          backoffice.Read,
+		"POST /api/v1/recovery":      backoffice.Money,
+		"POST /api/v1/recovery/skip": backoffice.Money,
 
-		"GET /api/v1/ledgers/{tenant}/accounts":                    operations.Repair,
-		"POST /api/v1/ledgers/{tenant}/accounts":                   operations.Repair,
-		"POST /api/v1/ledgers/{tenant}/accounts/{account}/fund":    operations.Money,
-		"POST /api/v1/ledgers/{tenant}/accounts/{account}/block":   operations.Repair,
-		"POST /api/v1/ledgers/{tenant}/accounts/{account}/unblock": operations.Repair,
-		"POST /api/v1/ledgers/{tenant}/accounts/{account}/set":     operations.Repair,
+		"GET /api/v1/ledgers/{tenant}/accounts":                    backoffice.Repair,
+		"POST /api/v1/ledgers/{tenant}/accounts":                   backoffice.Repair,
+		"POST /api/v1/ledgers/{tenant}/accounts/{account}/fund":    backoffice.Money,
+		"POST /api/v1/ledgers/{tenant}/accounts/{account}/block":   backoffice.Repair,
+		"POST /api/v1/ledgers/{tenant}/accounts/{account}/unblock": backoffice.Repair,
+		"POST /api/v1/ledgers/{tenant}/accounts/{account}/set":     backoffice.Repair,
 
-		"POST /api/v1/webhooks/{tenant}/{id}/disable": operations.Repair,
-		"POST /api/v1/api-keys/{tenant}/{key}/issue":  operations.Money,
-		"POST /api/v1/api-keys/{tenant}/{key}/rotate": operations.Money,
-		"POST /api/v1/api-keys/{tenant}/{key}/revoke": operations.Repair,
-		"POST /api/v1/api-keys/{tenant}/{key}/stop":   operations.Repair,
+		"POST /api/v1/webhooks/{tenant}/{id}/disable": backoffice.Repair,
+		"POST /api/v1/api-keys/{tenant}/{key}/issue":  backoffice.Money,
+		"POST /api/v1/api-keys/{tenant}/{key}/rotate": backoffice.Money,
+		"POST /api/v1/api-keys/{tenant}/{key}/revoke": backoffice.Repair,
+		"POST /api/v1/api-keys/{tenant}/{key}/stop":   backoffice.Repair,
 
-		"POST /api/v1/ledgers/{tenant}/resume":        operations.Money,
-		"POST /api/v1/places/{tenant}/confirm-move":   operations.Money,
-		"POST /api/v1/rails/{tenant}/{rail}/pause":    operations.Repair,
-		"POST /api/v1/rails/{tenant}/{rail}/resume":   operations.Repair,
-		"POST /api/v1/rails/{tenant}/{rail}/register": operations.Repair,
-		"POST /api/v1/transfers/{id}/assign":          operations.Money,
-		"POST /api/v1/transfers/{id}/correct":         operations.Money,
-		"POST /api/v1/transfers/{id}/recover":         operations.Money,
-		"POST /api/v1/transfers/{id}/write-off":       operations.Money,
-		"POST /api/v1/transfers/{id}/return":          operations.Money,
+		"POST /api/v1/ledgers/{tenant}/resume":        backoffice.Money,
+		"POST /api/v1/places/{tenant}/confirm-move":   backoffice.Money,
+		"POST /api/v1/rails/{tenant}/{rail}/pause":    backoffice.Repair,
+		"POST /api/v1/rails/{tenant}/{rail}/resume":   backoffice.Repair,
+		"POST /api/v1/rails/{tenant}/{rail}/register": backoffice.Repair,
+		"POST /api/v1/transfers/{id}/assign":          backoffice.Money,
+		"POST /api/v1/transfers/{id}/correct":         backoffice.Money,
+		"POST /api/v1/transfers/{id}/recover":         backoffice.Money,
+		"POST /api/v1/transfers/{id}/write-off":       backoffice.Money,
+		"POST /api/v1/transfers/{id}/return":          backoffice.Money,
 
-		"POST /api/v1/submissions/{tenant}/{rail}/{id}/seal":     operations.Repair,
-		"POST /api/v1/submissions/{tenant}/{rail}/{id}/decide":   operations.Money,
-		"POST /api/v1/submissions/{tenant}/{rail}/{id}/download": operations.Money,
-		"POST /api/v1/rails/{tenant}/{rail}/responses":           operations.Money,
-		"GET /api/v1/rails/{tenant}/{rail}/responses/{id}":       operations.Money,
+		"POST /api/v1/submissions/{tenant}/{rail}/{id}/seal":     backoffice.Repair,
+		"POST /api/v1/submissions/{tenant}/{rail}/{id}/decide":   backoffice.Money,
+		"POST /api/v1/submissions/{tenant}/{rail}/{id}/download": backoffice.Money,
+		"POST /api/v1/rails/{tenant}/{rail}/responses":           backoffice.Money,
+		"GET /api/v1/rails/{tenant}/{rail}/responses/{id}":       backoffice.Money,
 	}
-	var asked []operations.Permission
-	d := newDesk(t, operations.Authorize(func(_ *http.Request, needs operations.Permission) (string, error) {
+	var asked []backoffice.Permission
+	d := newDesk(t, gatedBy(func(_ *http.Request, needs backoffice.Permission) (string, error) {
 		asked = append(asked, needs)
 		return "", errors.New("not you")
 	}))
@@ -279,10 +280,10 @@ func TestEveryEndpointAsksTheGate(t *testing.T) {
 			endpoint := method + " " + path
 			want, known := acts[endpoint]
 			if method == http.MethodGet && !known {
-				want, known = operations.Read, true
+				want, known = backoffice.Read, true
 			}
 			asked = nil
-			if got := d.call(method, concrete(path), because); got.status != http.StatusForbidden || !slices.Equal(asked, []operations.Permission{want}) || !known {
+			if got := d.call(method, concrete(path), because); got.status != http.StatusForbidden || !slices.Equal(asked, []backoffice.Permission{want}) || !known {
 				t.Errorf("%s answers %d after asking for %q, and should ask for %q", endpoint, got.status, asked, want)
 			}
 			delete(acts, endpoint)
@@ -388,7 +389,7 @@ func TestADecisionForAFlowOfPaymentHubEE(t *testing.T) {
 
 // A question that takes too long is given up, and says how to ask for less.
 func TestAQuestionThatTakesTooLong(t *testing.T) {
-	d := newDesk(t, operations.Patience(time.Nanosecond))
+	d := newDesk(t, func(p *backoffice.Dependencies) { p.Timeout = time.Nanosecond })
 	if got := d.call("GET", "/api/v1/transfers", ""); got.status != 503 || !strings.Contains(got.text, "timed out") {
 		t.Errorf("%d %s", got.status, got.text)
 	}
@@ -406,7 +407,7 @@ func TestAStoreThatIsAway(t *testing.T) {
 }
 
 func TestWhoHasACertificate(t *testing.T) {
-	gate := operations.Certificates("grace")
+	gate := backoffice.Certificates("grace")
 	request := func(name string) *http.Request {
 		r := httptest.NewRequest("GET", "/", nil)
 		if name != "" {
@@ -414,17 +415,17 @@ func TestWhoHasACertificate(t *testing.T) {
 		}
 		return r
 	}
-	if actor, err := gate(request("grace"), operations.Money); err != nil || actor != "grace" {
+	if actor, err := gate(request("grace"), backoffice.Money); err != nil || actor != "grace" {
 		t.Errorf("%q %v", actor, err)
 	}
 	for _, name := range []string{"", "a channel"} {
-		for _, needs := range []operations.Permission{operations.Read, operations.Repair} {
+		for _, needs := range []backoffice.Permission{backoffice.Read, backoffice.Repair} {
 			if _, err := gate(request(name), needs); err == nil {
 				t.Errorf("%q may %s", name, needs)
 			}
 		}
 	}
-	if _, err := operations.Certificates()(request("grace"), operations.Repair); err == nil {
+	if _, err := backoffice.Certificates()(request("grace"), backoffice.Repair); err == nil {
 		t.Error("somebody acts although nobody is named")
 	}
 }
@@ -440,14 +441,14 @@ func TestACopiedRequestIsWorthNothing(t *testing.T) {
 		nil, {}, {PeerCertificates: []*x509.Certificate{{Subject: pkix.Name{CommonName: "grace"}}}}, // shown, and not verified
 	} {
 		copied.TLS = shown
-		for _, needs := range []operations.Permission{operations.Read, operations.Repair, operations.Money, operations.Approve} {
-			if actor, err := operations.Certificates("grace")(copied, needs); err == nil {
+		for _, needs := range []backoffice.Permission{backoffice.Read, backoffice.Repair, backoffice.Money, backoffice.Approve} {
+			if actor, err := backoffice.Certificates("grace")(copied, needs); err == nil {
 				t.Errorf("with %+v it is %q, who may %s", shown, actor, needs)
 			}
 		}
 	}
 	copied.TLS = &tls.ConnectionState{VerifiedChains: [][]*x509.Certificate{{{Subject: pkix.Name{CommonName: "grace"}}}}}
-	if actor, err := operations.Certificates("ada")(copied, operations.Read); err == nil {
+	if actor, err := backoffice.Certificates("ada")(copied, backoffice.Read); err == nil {
 		t.Errorf("taken out of the list, it is %q", actor)
 	}
 }
@@ -455,7 +456,8 @@ func TestACopiedRequestIsWorthNothing(t *testing.T) {
 func TestAPauseCanBeRequestedWhileTheStoreIsDown(t *testing.T) {
 	rail := &rails.Configured{}
 	rail.Place = payment.Place{Tenant: "greenbank", Rail: "acme"}
-	d := newDesk(t, operations.Rails(rails.Set{rail}), operations.FourEyes(time.Hour, contract.ActionPauseRail))
+	withRail := func(p *backoffice.Dependencies) { p.Places.Rails = rails.Set{rail} }
+	d := newDesk(t, withRail, fourEyes(contract.ActionPauseRail))
 	d.store.Close()
 	if got := d.acts(202, "/api/v1/rails/greenbank/acme/pause", because, "X-Operator: grace"); got.State != contract.ActionStateWaiting {
 		t.Errorf("the action is %s, want it to wait for its approval", got.State)

@@ -1,14 +1,12 @@
-package operations_test
+package backoffice_test
 
 import (
 	"encoding/json"
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/operations"
 	"github.com/payhub/payhub/internal/ops"
 )
 
@@ -48,7 +46,7 @@ func TestWhatThePaymentAPIIsAskedFor(t *testing.T) {
 
 // There is no way round the second person, with and without an operations store.
 func TestThePaymentAPIWaitsForASecondPersonToo(t *testing.T) {
-	d := newDesk(t, operations.FourEyes(time.Hour, contract.ActionCancel))
+	d := newDesk(t, fourEyes(contract.ActionCancel))
 	record, err := d.api.Act(t.Context(), contract.OperatorAction{Kind: contract.ActionCancel, By: "grace", Reason: "r", Targets: []contract.ActionTarget{{Instance: 300}}})
 	if err != nil || record.Result != nil || record.State(false) != contract.ActionStateWaiting || len(d.engine.done()) != 0 {
 		t.Fatalf("%+v %v, did %q", record, err, d.engine.done())
@@ -60,7 +58,7 @@ func TestThePaymentAPIWaitsForASecondPersonToo(t *testing.T) {
 
 // Who could change an action that waits could agree to it in another one's name.
 func TestNobodyChangesAnAction(t *testing.T) {
-	d := newDesk(t, operations.FourEyes(time.Hour, contract.ActionCancel))
+	d := newDesk(t, fourEyes(contract.ActionCancel))
 	c := ops.NewChanges(1, 30)
 	c.Progress = ops.Progress{Position: 31, Timestamp: 4000}
 	change := &ops.InstanceChange{New: &ops.Instance{Key: 400, ProcessID: contract.OperatorActionFlow, Version: 1, DefinitionKey: 7, StartedAt: 4000}}
@@ -82,19 +80,5 @@ func TestNobodyChangesAnAction(t *testing.T) {
 	}
 	if got := d.call("POST", "/api/v1/instances/400/move", `{"reason":"r","to":"act"}`); got.status != 409 || !strings.Contains(got.text, "an operator action") {
 		t.Errorf("%d %s", got.status, got.text)
-	}
-}
-
-// A plain Zeebe keeps no record of actions. What one person may do is done all the same; what needs two is not.
-func TestAPlainZeebe(t *testing.T) {
-	d := newDesk(t, operations.FourEyes(time.Hour, contract.ActionDecide))
-	d.engine.zeebe = true
-	cancel := contract.OperatorAction{Kind: contract.ActionCancel, By: "grace", Reason: "r", Targets: []contract.ActionTarget{{Instance: 300}}}
-	if record, err := d.api.Act(t.Context(), cancel); err != nil || record.Result == nil || !slices.Equal(d.engine.done(), []string{"cancel 300"}) {
-		t.Errorf("%+v %v, did %q", record, err, d.engine.done())
-	}
-	decide := contract.OperatorAction{Kind: contract.ActionDecide, By: "grace", Reason: "r", Targets: []contract.ActionTarget{{TransactionID: "t-1"}}}
-	if _, err := d.api.Act(t.Context(), decide); err == nil || len(d.engine.done()) != 1 {
-		t.Errorf("%v, did %q", err, d.engine.done())
 	}
 }

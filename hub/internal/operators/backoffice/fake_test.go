@@ -1,4 +1,4 @@
-package operations_test
+package backoffice_test
 
 import (
 	"bytes"
@@ -36,7 +36,6 @@ type engine struct {
 	lost     bool // the next move is done, and its answer lost
 	away     int  // how many of the next calls that act find no leader
 	closed   bool // the engine starts nothing
-	zeebe    bool // it is a plain Zeebe
 }
 
 type acting struct {
@@ -67,8 +66,6 @@ func (e *engine) CreateOnce(_ context.Context, once sdk.Once) (sdk.Instance, boo
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	switch {
-	case e.zeebe:
-		return sdk.Instance{}, false, sdk.ErrNotSupported
 	case e.closed:
 		return sdk.Instance{}, false, status.Error(codes.Unavailable, "no leader")
 	case !e.deployed:
@@ -219,6 +216,16 @@ func (e *engine) ResolveIncident(_ context.Context, key int64) error {
 	return e.does(key, "resolve %d", key)
 }
 
+var errNotMocked = status.Error(codes.Unimplemented, "the test's engine lacks this call")
+
+func (e *engine) AppendJournal(context.Context, sdk.Append) ([]byte, bool, error) {
+	return nil, false, errNotMocked
+}
+
+func (e *engine) Claim(context.Context, sdk.OnceKey, int64) (bool, error) { return false, errNotMocked }
+
+func (e *engine) Migrate(context.Context, int64, int64, map[string]string) error { return errNotMocked }
+
 // done is what was done to the engine so far.
 func (e *engine) done() []string {
 	e.mu.Lock()
@@ -251,6 +258,13 @@ func (r *refunds) RefundOf(_ context.Context, _, original string) (string, contr
 	}
 	return "refund-of-" + original, contract.Status{State: contract.Committed}, nil
 }
+
+func (r *refunds) RefundStatus(ctx context.Context, tenant, id string) (contract.Status, error) {
+	_, now, err := r.RefundOf(ctx, tenant, strings.TrimPrefix(id, "refund-of-"))
+	return now, err
+}
+
+func (r *refunds) AllowsPartialRefunds(string) bool { return false }
 
 // inbox has the messages m-1 and m-2, which wait for a decision each.
 type inbox struct {

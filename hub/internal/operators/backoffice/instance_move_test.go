@@ -1,4 +1,4 @@
-package operations_test
+package backoffice_test
 
 import (
 	"context"
@@ -9,19 +9,20 @@ import (
 	"testing"
 
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/operations"
+	"github.com/payhub/payhub/hub/internal/operators/action"
+	"github.com/payhub/payhub/hub/internal/operators/backoffice"
 	"github.com/payhub/payhub/internal/ops"
+	"github.com/payhub/payhub/internal/testkit/retiredflows"
 )
 
-// withTransfers adds instances of the ready flow local-transfer that stand at steps: the token of the first is 1001, and so on.
+// withTransfers adds instances of the flow local-transfer that stand at steps: the token of the first is 1001, and so on.
 func (d *desk) withTransfers(instance int64, passed []string, at ...string) {
-	flow, _ := flows.Find("local-transfer")
+	model := string(retiredflows.BPMN(retiredflows.LocalTransfer))
 	position := int64(27 + len(d.engine.payments)) // 30 after the first three
 	c := ops.NewChanges(1, position)
 	c.Progress = ops.Progress{Position: position + 1, Timestamp: 3000}
-	c.Definitions = []ops.Definition{{Key: 8, ProcessID: "local-transfer", Version: 1, ResourceName: flow.File, DeployedAt: 1, XML: string(flow.BPMN())}}
+	c.Definitions = []ops.Definition{{Key: 8, ProcessID: "local-transfer", Version: 1, ResourceName: "local-transfer.bpmn", DeployedAt: 1, XML: model}}
 	change := &ops.InstanceChange{New: &ops.Instance{Key: instance, ProcessID: "local-transfer", Version: 1, DefinitionKey: 8, StartedAt: 1}}
 	key := instance + 1
 	for _, step := range append(slices.Clone(passed), at...) {
@@ -42,7 +43,7 @@ func TestATokenIsMoved(t *testing.T) {
 	d := newDesk(t)
 	d.withTransfers(1000, []string{"look_up_payer", "hold_money"}, "credit_payee")
 	const target = "/api/v1/instances/1000/move"
-	var preview operations.Preview
+	var preview action.Preview
 	d.call("POST", target+"?dryRun=true", `{"reason":"r","to":"hold_money"}`).json(t, &preview)
 	if want := "the token moves from credit_payee to hold_money; if hold_money, credit_payee runs again, it reuses its idempotency key"; !strings.HasPrefix(preview.Effect, want) || preview.Touches != 1 {
 		t.Errorf("%+v, want %s", preview, want)
@@ -83,8 +84,8 @@ func TestNoTokenLeavesMoneyInDoubtBehind(t *testing.T) {
 	if a := d.acts(200, "/api/v1/instances/1000/move", settled); a.State != contract.ActionStateDone || !a.Action.Settled {
 		t.Errorf("%+v", a)
 	}
-	repairers := newDesk(t, operations.Authorize(func(_ *http.Request, needs operations.Permission) (string, error) {
-		if needs == operations.Money {
+	repairers := newDesk(t, gatedBy(func(_ *http.Request, needs backoffice.Permission) (string, error) {
+		if needs == backoffice.Money {
 			return "", context.Canceled
 		}
 		return "bob", nil

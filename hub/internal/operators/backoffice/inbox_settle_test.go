@@ -1,11 +1,9 @@
-package operations_test
+package backoffice_test
 
 import (
 	"testing"
-	"time"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/operations"
 )
 
 // What is done about a message from outside can move money: it is an action like others.
@@ -29,7 +27,7 @@ func TestMessagesAreSettled(t *testing.T) {
 }
 
 func TestASecondPersonAgreesToWhatIsDoneAboutAMessage(t *testing.T) {
-	d := newDesk(t, operations.FourEyes(time.Hour, contract.ActionSettle))
+	d := newDesk(t, fourEyes(contract.ActionSettle))
 	a := d.acts(202, "/api/v1/inbox/m-1/compensate", because, "X-Operator: grace")
 	if a.State != contract.ActionStateWaiting || len(d.inbox.settled) != 0 {
 		t.Fatalf("%+v, did %q", a, d.inbox.settled)

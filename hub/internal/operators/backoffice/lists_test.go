@@ -1,4 +1,4 @@
-package operations_test
+package backoffice_test
 
 import (
 	"encoding/csv"
@@ -6,18 +6,18 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/payhub/payhub/hub/operations"
+	"github.com/payhub/payhub/hub/internal/operators/backoffice"
 	"github.com/payhub/payhub/internal/ops"
 )
 
 func TestAPaymentWithAllThatIsKnown(t *testing.T) {
 	d := newDesk(t)
-	var detail operations.TransferDetail
+	var detail backoffice.TransferDetail
 	d.call("GET", "/api/v1/transfers/"+stuck, "").json(t, &detail)
 	if detail.State != "RESERVED" || len(detail.Steps) != 1 || len(detail.Instances) != 2 || len(detail.Incidents) != 1 || detail.Incidents[0].InstanceKey != 250 {
 		t.Errorf("%+v", detail)
 	}
-	var instance operations.InstanceDetail
+	var instance backoffice.InstanceDetail
 	d.call("GET", "/api/v1/instances/200", "").json(t, &instance)
 	if len(instance.Variables) != 2 || string(instance.Variables[0].Value) != `"hello"` || len(instance.Called) != 1 || instance.Called[0].Key != 250 {
 		t.Errorf("%+v", instance)

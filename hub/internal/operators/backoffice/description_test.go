@@ -1,4 +1,4 @@
-package operations_test
+package backoffice_test
 
 import (
 	"encoding/json"

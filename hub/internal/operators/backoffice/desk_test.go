@@ -1,4 +1,4 @@
-package operations_test
+package backoffice_test
 
 import (
 	"context"
@@ -9,12 +9,15 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"go.uber.org/goleak"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/connectors/sdktest"
-	"github.com/payhub/payhub/hub/operations"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/operators/action"
+	"github.com/payhub/payhub/hub/internal/operators/backoffice"
 	"github.com/payhub/payhub/internal/ops"
 )
 
@@ -35,10 +38,21 @@ type desk struct {
 	refunds *refunds
 	inbox   *inbox
 	mux     *http.ServeMux
-	api     *operations.API
+	api     *backoffice.API
 }
 
-func newDesk(t testing.TB, options ...operations.Option) *desk {
+// option changes the dependencies of a desk's API.
+type option func(*backoffice.Dependencies)
+
+func fourEyes(kinds ...contract.ActionKind) option {
+	return func(p *backoffice.Dependencies) { p.FourEyes = kinds }
+}
+
+func gatedBy(gate backoffice.Gate) option {
+	return func(p *backoffice.Dependencies) { p.Gate = gate }
+}
+
+func newDesk(t testing.TB, options ...option) *desk {
 	t.Helper()
 	store, err := ops.Open(context.Background(), filepath.Join(t.TempDir(), "ops.db"))
 	if err != nil {
@@ -48,10 +62,21 @@ func newDesk(t testing.TB, options ...operations.Option) *desk {
 	e, client := newEngine(t)
 	d := &desk{t: t, store: store, engine: e, refunds: &refunds{given: map[string]string{}}, inbox: &inbox{settled: map[string]string{}}, mux: http.NewServeMux()}
 	d.fill()
-	options = append([]operations.Option{
-		operations.Logger(slog.New(slog.DiscardHandler)), operations.Authorize(operations.Loopback), operations.Actions(e, d.refunds), operations.Inbox(d.inbox),
-	}, options...)
-	d.api = operations.New(store, options...)
+	parts := backoffice.Dependencies{
+		Dependencies: action.Dependencies{Engine: e, Store: store, Log: slog.New(slog.DiscardHandler), Now: time.Now, ApprovalTime: time.Hour},
+		Timeout:      backoffice.DefaultTimeout, Gate: backoffice.Loopback,
+		Doctor: func(context.Context, *backoffice.Cluster) backoffice.Diagnosis {
+			return backoffice.Diagnosis{Findings: []backoffice.DoctorFinding{}}
+		},
+		Payments: backoffice.PaymentParts{Refunds: d.refunds, Exceptions: d.inbox},
+		Admin:    backoffice.AdminParts{Client: client},
+	}
+	for _, change := range options {
+		change(&parts)
+	}
+	if d.api, err = backoffice.New(parts); err != nil {
+		t.Fatal(err)
+	}
 	d.api.Register(d.mux)
 	stop := sdktest.Run(t, client, d.api.Handlers()...)
 	t.Cleanup(stop)
