@@ -82,7 +82,7 @@ func (t *transaction) paymentWithLegs(key int64, before *storedPayment, change *
 	}
 	keepOriginalStart(t, key, before, p.History.Original, counted)
 	state, stored := string(status.State), string(text)
-	if t.store.mayPack(p) {
+	if t.store.server {
 		stored, t.packed[key] = packFacts(p, text), true
 	}
 	t.execRow(putPayment, 1, key, kindTransfer, f.TransactionID, f.Labels.ClientRef, f.Labels.CorrelationID, f.Tenant, f.PayeeTenant,

@@ -41,7 +41,12 @@ type Changes struct {
 	Timers map[int64]*Timer
 	// Definitions are those that were deployed.
 	Definitions []Definition
-	Format2Changes
+	// Tasks are user tasks and forms.
+	Tasks TaskChanges
+	// Models are decisions, their evaluations, deletions and migrations.
+	Models ModelChanges
+	// Archive has the variables of the messages that carry an [ArchivePart], in their order.
+	Archive []json.RawMessage
 	// Inbound are messages from outside, by instance key.
 	Inbound map[int64]*InboundChange
 	// Settlements are flows that make the books agree after a late success, by instance key.
@@ -50,16 +55,6 @@ type Changes struct {
 	Actions map[int64]*ActionChange
 	// Batches are batches of payments, by instance key.
 	Batches map[int64]*BatchChange
-}
-
-// Format2Changes is the part of [Changes] that comes from records of data format 2.
-type Format2Changes struct {
-	// Tasks are user tasks and forms.
-	Tasks TaskChanges
-	// Models are decisions, their evaluations, deletions and migrations.
-	Models ModelChanges
-	// Archive has the variables of the messages that carry an [ArchivePart], in their order.
-	Archive []json.RawMessage
 }
 
 // DefinitionElement names an element of a process definition.
@@ -120,7 +115,7 @@ func (c *PaymentChange) NoteStep() { c.Facts[factSteps] = json.RawMessage("true"
 // NewChanges makes an empty set of changes of a partition, to follow a position.
 func NewChanges(partition int32, after int64) *Changes {
 	return &Changes{
-		Partition: partition, After: after, Format2Changes: Format2Changes{Tasks: TaskChanges{Attributes: map[int64]*UserTask{}, States: map[int64]string{}}},
+		Partition: partition, After: after, Tasks: TaskChanges{Attributes: map[int64]*UserTask{}, States: map[int64]string{}},
 		Instances: map[int64]*InstanceChange{}, Payments: map[int64]*PaymentChange{}, Elements: map[int64]*Element{}, Ended: map[DefinitionElement]Ends{},
 		Jobs: map[int64]*Job{}, Workers: map[JobWorker]int64{}, Incidents: map[int64]*Incident{}, Messages: map[int64]*Message{},
 		Subscriptions: map[int64]*Subscription{}, Timers: map[int64]*Timer{}, Inbound: map[int64]*InboundChange{}, Settlements: map[int64]*SettlementChange{}, Actions: map[int64]*ActionChange{}, Batches: map[int64]*BatchChange{},

@@ -14,7 +14,9 @@ const (
 	backfillStep = 200 // rows
 )
 
-// backfillMoney fills the columns of those rows and of their draws. Each reader calls it first, so older nodes may write at any time.
+// backfillMoney fills the columns of those rows and of their draws. Each reader calls it first, which costs one lookup in an empty index.
+// A single run at the opening would miss rows: the old members of a cluster keep writing until the last one is replaced, and a rewind
+// brings old rows back. On PostgreSQL it would also precede that index, and read the whole table.
 func (s *Store) backfillMoney(ctx context.Context) error {
 	ctx = forAllTenants(ctx)
 	for {
@@ -40,40 +42,4 @@ func (s *Store) backfillMoney(ctx context.Context) error {
 			return err
 		}
 	}
-}
-
-// lineageOfID is for the released functions that take an id. Its lineage is nil if no payment with legs has the id.
-func (s *Store) lineageOfID(ctx context.Context, id string) (storedLineage, error) {
-	found, err := s.TransfersByID(ctx, id)
-	for _, t := range found {
-		if t.Payment != nil && len(t.Payment.Legs) > 0 {
-			return s.loadLineage(ctx, t.Payment)
-		}
-	}
-	return storedLineage{}, err
-}
-
-// Draws returns the payments that have drawn on one and are not ABORTED, and those that have drawn on its assignments and corrections.
-func (s *Store) Draws(ctx context.Context, id string) (all []Transfer, _ error) {
-	l, err := s.lineageOfID(ctx, id)
-	if err != nil || l.Lineage == nil {
-		return nil, err
-	}
-	for _, move := range l.Moves() {
-		for _, d := range move.Select(isExit) {
-			if t, isVisible := l.visibleRow(ctx, d.Lineage); isVisible && t.Payment.Terms.RefundOf == move.ID() {
-				all = append(all, t)
-			}
-		}
-	}
-	return all, nil
-}
-
-// Corrected returns the minor units that corrections, and reversals that have followed their money, have taken from a payment's payee.
-func (s *Store) Corrected(ctx context.Context, id string) (minor int64, err error) {
-	l, err := s.lineageOfID(ctx, id)
-	if err != nil || l.Lineage == nil {
-		return 0, err
-	}
-	return l.Corrected(), nil
 }

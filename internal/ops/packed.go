@@ -52,11 +52,6 @@ func unpack(packed string) (text []byte, err error) {
 	return text, nil
 }
 
-// mayPack reports whether all nodes can read a payment's packed rows. Its rules show that the cluster has data format 4.
-func (d database) mayPack(p *payment.Payment) bool {
-	return d.server && p.Terms.Rules != payment.FirstRules
-}
-
 const packedFactsPrefix = legFactsPrefix + `"`
 
 // packFacts returns the stored form of a payment's legFacts. What SQL searches for stays plain: the ids of the customers, and all facts

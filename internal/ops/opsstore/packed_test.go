@@ -10,7 +10,7 @@ import (
 	"github.com/payhub/payhub/internal/payment"
 )
 
-// packedRows checks that packing changes no list and no search, and that rows stay plain while an earlier release may read them.
+// packedRows checks that packing changes no list and no search.
 func packedRows(t *testing.T, address string, rules payment.RulesVersion) {
 	s := heldPayoutUnder(rules)
 	s.variables(paymentInstance, `{"rate":1.25}`)
@@ -35,7 +35,7 @@ func packedRows(t *testing.T, address string, rules payment.RulesVersion) {
 	defer conn.Close(t.Context())
 	var facts, history bool
 	check(t, conn.QueryRow(t.Context(), "SELECT facts LIKE '%t-1%', events LIKE '%t-1%' FROM payments, histories").Scan(&facts, &history))
-	if plain := rules == payment.FirstRules; facts != plain || history != plain {
-		t.Errorf("plain facts: %v; plain history: %v; want %v", facts, history, plain)
+	if facts || history {
+		t.Errorf("plain facts: %v; plain history: %v; want both packed", facts, history)
 	}
 }

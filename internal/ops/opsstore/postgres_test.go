@@ -46,7 +46,7 @@ func TestPostgreSQL(t *testing.T) {
 	})
 	t.Run("rules of access", func(t *testing.T) { rulesOfAccess(t, "pgx", func() string { return schema(t) }) })
 	t.Run("packed rows", func(t *testing.T) { packedRows(t, schema(t), payment.CurrentRules) })
-	t.Run("plain rows before data format 4", func(t *testing.T) { packedRows(t, schema(t), payment.FirstRules) })
+	t.Run("packed rows under the first rules", func(t *testing.T) { packedRows(t, schema(t), payment.FirstRules) })
 	t.Run("a migration outlasts its caller", func(t *testing.T) { migratesAfterATimeout(t, schema(t)) })
 	t.Run("a rewind", func(t *testing.T) { rewinds(t, 4, schema) })
 	t.Run("long histories", func(t *testing.T) { longHistories(t, func() string { return schema(t) }) })
