@@ -19,8 +19,8 @@ const hasFailureSource = "failure_state = state"
 
 // The conditions on what has failed a payment.
 const (
-	isFailedByHook  = "CASE WHEN " + hasFailureSource + " THEN failure_source = '" + failedByHook + "' ELSE " + legacyFailedByHook + " END"
-	isFailedAtPayee = "CASE WHEN " + hasFailureSource + " THEN failure_source = '" + failedAtPayee + "' ELSE " + legacyFailedAtPayee + " END"
+	isFailedByHook  = "CASE WHEN " + hasFailureSource + " THEN failure_source = '" + failedByHook + "' ELSE " + factsFailedByHook + " END"
+	isFailedAtPayee = "CASE WHEN " + hasFailureSource + " THEN failure_source = '" + failedAtPayee + "' ELSE " + factsFailedAtPayee + " END"
 )
 
 // failureSource returns the column failure_source of a payment with a status.

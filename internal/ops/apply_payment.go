@@ -122,7 +122,7 @@ func (t *transaction) payment(key int64, before *storedPayment, change *PaymentC
 		}
 	}
 	maps.Copy(known, change.Facts)
-	noteLegacyEvents(t, key, known[factJournal], before.startedAt, change)
+	noteObservedEvents(t, key, known[factJournal], before.startedAt, change)
 	original := noteRequestEvents(t, key, known, change)
 	applyJournal(known, change.Journal)
 	noteReferences(known, change.Journal)

@@ -50,7 +50,7 @@ func (b Batches) Submitted(ctx context.Context, f SubmittedFilter, p Page) (List
 	c.equal("tenant", f.Tenant)
 	c.within("started_at", f.Started)
 	if f.CreatedBy != "" {
-		c.where("(created_by = ? OR "+legacyBatchCreator+")", f.CreatedBy, legacyCreatorPattern(f.CreatedBy))
+		c.where("(created_by = ? OR "+creatorInBatchRecord+")", f.CreatedBy, creatorPattern(f.CreatedBy))
 	}
 	return list(ctx, b.store, batchList, c, p)
 }

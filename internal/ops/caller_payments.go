@@ -124,7 +124,7 @@ func (f CallerFilter) ofKind(kind string) *paymentCondition {
 	filter.withLegAt(f.Tenant)
 	filter.within("started_at", f.Started)
 	if f.CreatedBy != "" && kind == kindTransfer {
-		filter.where("(created_by = ? OR "+legacyPaymentCreator+")", f.CreatedBy, legacyCreatorPattern(f.CreatedBy))
+		filter.where("(created_by = ? OR "+creatorInFacts+")", f.CreatedBy, creatorPattern(f.CreatedBy))
 	}
 	return &filter
 }

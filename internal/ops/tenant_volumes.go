@@ -16,7 +16,7 @@ func viewersOf(f *facts, p *storedPayment) viewers {
 	if f.Payment != nil {
 		byHook = rejectedByHook(f.Payment)
 	} else {
-		byHook = legacyRejectedByHook(p.facts)
+		byHook = factsRejectedByHook(p.facts)
 	}
 	public := slices.Contains([]contract.Code{"", contract.CodePayeeRejected, contract.CodeHookFailed}, contract.Code(p.code))
 	if f.Tenant != "" && byHook && !public {

@@ -34,7 +34,8 @@ type server struct {
 }
 
 func (s *server) openPool(config *pgx.ConnConfig, connections int, prepare func(context.Context, *pgx.Conn) error) *sql.DB {
-	return pgpool.Open(config, pgpool.Options{Connections: connections, IdleTime: idleTime, Prepare: prepare, LegacyTable: "holds"})
+	options := pgpool.Options{Connections: connections, IdleTime: idleTime, Prepare: prepare, DefaultSchemaTable: "holds"}
+	return pgpool.Open(config, options)
 }
 
 func (s *server) openWrites() *sql.DB {

@@ -34,8 +34,8 @@ type Options struct {
 	IdleTime    time.Duration
 	// Prepare, unless nil, runs on each new connection once it has its schema.
 	Prepare func(context.Context, *pgx.Conn) error
-	// LegacyTable names a table of a client whose earlier releases did not notice a dropped search_path. See usesDefaultSchema.
-	LegacyTable string
+	// DefaultSchemaTable names a table of a client whose earlier releases did not notice a dropped search_path. See usesDefaultSchema.
+	DefaultSchemaTable string
 }
 
 // Open returns a pool. It does not connect.
@@ -106,7 +106,7 @@ func (c *connector) setSchema(ctx context.Context, conn *pgx.Conn) error {
 	if err != nil || current == c.schema {
 		return err
 	}
-	if legacy, err := c.usesDefaultSchema(ctx, conn); legacy || err != nil {
+	if stays, err := c.usesDefaultSchema(ctx, conn); stays || err != nil {
 		return err
 	}
 	if err := c.checkSessionMode(ctx, conn); err != nil {

@@ -61,8 +61,8 @@ type finding struct {
 	carried bool
 	// row, difference and subject tell it from other breaks of its kind under the same reference.
 	row, difference, subject string
-	// legacyDifference is what releases up to data format 6 had in place of difference.
-	legacyDifference string
+	// earlierDifference is what releases up to data format 6 had in place of difference.
+	earlierDifference string
 	// stray is its row, if that has no payment.
 	stray *line
 	// open are the rows of its payment that a set may take.

@@ -227,7 +227,7 @@ func (r *rules) statementFinding(g *group, p *payment, s *rowSet, kind ops.Break
 	l, hasRow := s.culprit(p)
 	if hasRow {
 		f.Item, f.row = r.itemOf(l, p, kind), r.subjectOf(g, l, p)
-		f.difference, f.legacyDifference = r.openDifference(l, p), r.legacyDifference(l, p, kind)
+		f.difference, f.earlierDifference = r.openDifference(l, p), r.earlierDifference(l, p, kind)
 	}
 	if p == nil {
 		f.stray = &l

@@ -41,7 +41,7 @@ func (r *run) recoverPayments(ctx context.Context) error {
 			case t.Request:
 				requests = append(requests, t)
 			case t.Payment == nil:
-				legacyRun{r}.recoverPayment(ctx, t)
+				runWithoutLegs{r}.recoverPayment(ctx, t)
 			case t.Payment.Terms.IsGranted(), len(t.Payment.Terms.Draws()) > 0 && !payment.IsVoid(t.Payment):
 				refunds = append(refunds, t)
 			}

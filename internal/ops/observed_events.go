@@ -7,8 +7,8 @@ import (
 	"github.com/payhub/payhub/internal/phee/observer"
 )
 
-// noteLegacyEvents records each new state of a payment without legs. folded is its journal before the change, if the store has that.
-func noteLegacyEvents(t *transaction, key int64, folded []byte, startedAt int64, change *PaymentChange) {
+// noteObservedEvents records each new state of a payment without legs. folded is its journal before the change, if the store has that.
+func noteObservedEvents(t *transaction, key int64, folded []byte, startedAt int64, change *PaymentChange) {
 	if len(change.Journal) == 0 {
 		return
 	}

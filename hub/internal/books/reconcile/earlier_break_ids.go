@@ -7,8 +7,8 @@ import (
 	"github.com/payhub/payhub/internal/ops"
 )
 
-// legacyDifference returns the part of a break's id by which releases up to data format 6 told a row's differences apart. p may be nil.
-func (r *rules) legacyDifference(l line, p *payment, kind ops.BreakKind) (suffix string) {
+// earlierDifference returns the part of a break's id by which releases up to data format 6 told a row's differences apart. p may be nil.
+func (r *rules) earlierDifference(l line, p *payment, kind ops.BreakKind) (suffix string) {
 	if l.booked != 0 && kind == ops.BreakDifferentAmount {
 		suffix += fmt.Sprint(" after booking ", l.booked)
 	}
@@ -24,10 +24,10 @@ func (r *rules) legacyDifference(l line, p *payment, kind ops.BreakKind) (suffix
 // keepStoredIDs gives a finding the id under which such a release has stored the same difference, so that the break keeps its state.
 func (r *run) keepStoredIDs(ctx context.Context, findings []finding) error {
 	for i, f := range findings {
-		if f.difference == f.legacyDifference {
+		if f.difference == f.earlierDifference {
 			continue
 		}
-		f.difference = f.legacyDifference
+		f.difference = f.earlierDifference
 		stored, err := r.history.Find(ctx, []string{fingerprint(r.tenant, f)})
 		if err != nil {
 			return err

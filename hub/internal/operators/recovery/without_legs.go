@@ -17,12 +17,12 @@ import (
 	"github.com/payhub/payhub/internal/phee/current"
 )
 
-// legacyRun is the part of a recovery for flows without legs.
-type legacyRun struct{ *run }
+// runWithoutLegs is the part of a recovery for flows without legs.
+type runWithoutLegs struct{ *run }
 
 // recoverPayment keeps a payment without legs stopped if it was. Its flow chose its own operations, so nothing else can be brought
 // back, and an operator gets every payment that may have moved money.
-func (r legacyRun) recoverPayment(ctx context.Context, t ops.Transfer) {
+func (r runWithoutLegs) recoverPayment(ctx context.Context, t ops.Transfer) {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	stopped, err := r.wasStopped(ctx, t)
@@ -39,7 +39,7 @@ func (r legacyRun) recoverPayment(ctx context.Context, t ops.Transfer) {
 }
 
 // wasStopped reports whether a tenant's payment was rejected, or cancelled before it was committed.
-func (r legacyRun) wasStopped(ctx context.Context, t ops.Transfer) (bool, error) {
+func (r runWithoutLegs) wasStopped(ctx context.Context, t ops.Transfer) (bool, error) {
 	decidedByScheme := t.Tenant == ""
 	if decidedByScheme || t.State == string(contract.Committed) {
 		return false, nil
@@ -52,7 +52,7 @@ func (r legacyRun) wasStopped(ctx context.Context, t ops.Transfer) (bool, error)
 }
 
 // keepStopped cancels a payment that the engine has, and occupies the idempotency key of one that it has lost.
-func (r legacyRun) keepStopped(ctx context.Context, t ops.Transfer) error {
+func (r runWithoutLegs) keepStopped(ctx context.Context, t ops.Transfer) error {
 	view, err := current.Find(ctx, r.engine, t.Tenant, t.TransactionID, api.TransferAPIs())
 	if errors.Is(err, sdk.ErrNotFound) {
 		return r.createTombstone(ctx, t)
@@ -71,7 +71,7 @@ func (r legacyRun) keepStopped(ctx context.Context, t ops.Transfer) error {
 
 // createTombstone starts an instance that ends at once, and whose variables give the recorded status. The store lacks the hash of the
 // request, so a repeat is rejected as a conflict.
-func (r legacyRun) createTombstone(ctx context.Context, t ops.Transfer) error {
+func (r runWithoutLegs) createTombstone(ctx context.Context, t ops.Transfer) error {
 	namespace, err := r.namespaceOf(ctx, t)
 	if err != nil {
 		return err
@@ -99,7 +99,7 @@ func (r legacyRun) createTombstone(ctx context.Context, t ops.Transfer) error {
 }
 
 // namespaceOf returns the API in which the caller's key leads to the payment's id. Batch rows and refunds are transfers.
-func (r legacyRun) namespaceOf(ctx context.Context, t ops.Transfer) (string, error) {
+func (r runWithoutLegs) namespaceOf(ctx context.Context, t ops.Transfer) (string, error) {
 	old := archive.New(r.old, 0, time.Now)
 	for _, namespace := range api.TransferAPIs() {
 		first := journal.TransactionID(t.Tenant, namespace, t.CorrelationID)
