@@ -170,8 +170,6 @@ hub:
   jobWait: 1s
   # jobs of one money task that a node runs at a time for one account system or rail; raise it for slow ones
   maxJobs: 32
-  # flows of a tenant that binds none: legs or released; empty is legs unless the tenant depends on a released flow
-  defaultFlows: ""
   # time without progress after which a running payment gets an incident; 0s raises none
   stallTimeout: 1h0m0s
   # where config apply accepts {{secrets.NAME}}: anywhere, or strict (secrets, user names, URLs)

@@ -12,16 +12,13 @@ import (
 type Flow struct {
 	ProcessID string // what an instance is created by
 	Summary   string
-	File      string // path within this package, e.g. local/local-transfer.bpmn
+	File      string // path within this package, e.g. payment/payment-payout.bpmn
 	Payment   bool   // started by the hub for a payment; else called by other flows
 
 	files *embed.FS // that the file is in
 }
 
-// LocalTransfer is the process id of the transfer between two tenants of one hub.
-const LocalTransfer = "local-transfer"
-
-// ResolveOutcome is the process id of the flow that asks until an unknown outcome is known. LocalTransfer calls it.
+// ResolveOutcome is the process id of the flow that queries an unknown outcome until it is known.
 const ResolveOutcome = "resolve-outcome"
 
 //go:embed local/*.bpmn
@@ -29,20 +26,14 @@ var localFiles embed.FS
 
 // Catalogue lists the flows, called ones before those that call them: the order to deploy them in.
 func Catalogue() []Flow {
-	return slices.Concat(outcomeFlows(), hookFlows(), localFlows(), hubFlows(), inboxFlows(), mojaloopFlows(), mobileFlows(), requestFlows(), mojaloopRequestFlows(), reaperFlows(), operatorFlows(), batchFlows())
+	return slices.Concat(outcomeFlows(), hookFlows(), hubFlows(), inboxFlows(), mojaloopFlows(), requestFlows(), mojaloopRequestFlows(),
+		reaperFlows(), operatorFlows(), batchFlows())
 }
 
-// outcomeFlows are called by every flow that moves money.
+// outcomeFlows are called by the flows that move money themselves.
 func outcomeFlows() []Flow {
 	return []Flow{
 		{ProcessID: ResolveOutcome, File: "local/resolve-outcome.bpmn", files: &localFiles, Summary: "queries an account system until an operation's outcome is known"},
-	}
-}
-
-// localFlows are those between tenants of one hub.
-func localFlows() []Flow {
-	return []Flow{
-		{ProcessID: LocalTransfer, File: "local/local-transfer.bpmn", files: &localFiles, Payment: true, Summary: "payment between two tenants of one hub: hold, credit, book"},
 	}
 }
 

@@ -8,24 +8,20 @@ import (
 
 // The process ids of the flows over a Mojaloop scheme.
 const (
-	MojaloopPartyLookup      = "mojaloop-party-lookup"         // payer: ask the scheme for a party
-	MojaloopTransfer         = "mojaloop-transfer"             // payer: pay
-	MojaloopParty            = "mojaloop-party"                // payee: the scheme asks for a party
-	MojaloopQuote            = "mojaloop-quote"                // payee: the scheme asks for a quote
-	MojaloopIncomingTransfer = "mojaloop-incoming-transfer"    // payee: a transfer arrives
-	MojaloopExchangeRate     = "mojaloop-exchange-rate"        // payer: ask for a rate of exchange
-	MojaloopExchangeReserve  = "mojaloop-exchange-reserve"     // payer: have an exchange of currencies reserved
-	MojaloopBulk             = "mojaloop-bulk"                 // payee: many quotes or transfers arrive as one
-	MojaloopLateCredit       = contract.LateCredit             // payee: a credit that came when the transfer had expired
-	MojaloopRequest          = "mojaloop-transaction-request"  // payer: a payee asks for money
-	MojaloopRequestToPay     = "mojaloop-request-to-pay"       // payee: ask a payer for money
-	MojaloopFollowed         = "mojaloop-payment-followed"     // payee: what became of a payment that the payer agreed to
-	MojaloopAuthorization    = "mojaloop-authorization"        // payer: agree to a request by a one-time password
-	MojaloopPasswordEntry    = "mojaloop-password-entry"       // payee: have the payer enter one
-	MojaloopRegistration     = "mojaloop-party-registration"   // tell the scheme that a party is our customer
-	MojaloopRegistrations    = "mojaloop-parties-registration" // the same of many at once
-	MojaloopRemoval          = "mojaloop-party-removal"        // tell the scheme that a party is no longer our customer
-	MojaloopHolder           = "mojaloop-party-holder"         // ask the scheme whose customer a party is
+	MojaloopPartyLookup   = "mojaloop-party-lookup"         // payer: ask the scheme for a party
+	MojaloopParty         = "mojaloop-party"                // payee: the scheme asks for a party
+	MojaloopQuote         = "mojaloop-quote"                // payee: the scheme asks for a quote
+	MojaloopBulk          = "mojaloop-bulk"                 // payee: many quotes or transfers arrive as one
+	MojaloopLateCredit    = contract.LateCredit             // payee: a credit that came when the transfer had expired
+	MojaloopRequest       = "mojaloop-transaction-request"  // payer: a payee asks for money
+	MojaloopRequestToPay  = "mojaloop-request-to-pay"       // payee: ask a payer for money
+	MojaloopFollowed      = "mojaloop-payment-followed"     // payee: what became of a payment that the payer agreed to
+	MojaloopAuthorization = "mojaloop-authorization"        // payer: agree to a request by a one-time password
+	MojaloopPasswordEntry = "mojaloop-password-entry"       // payee: have the payer enter one
+	MojaloopRegistration  = "mojaloop-party-registration"   // tell the scheme that a party is our customer
+	MojaloopRegistrations = "mojaloop-parties-registration" // the same of many at once
+	MojaloopRemoval       = "mojaloop-party-removal"        // tell the scheme that a party is no longer our customer
+	MojaloopHolder        = "mojaloop-party-holder"         // ask the scheme whose customer a party is
 )
 
 //go:embed mojaloop/*.bpmn
@@ -35,13 +31,9 @@ var mojaloopFiles embed.FS
 func mojaloopFlows() []Flow {
 	return []Flow{
 		{ProcessID: MojaloopPartyLookup, File: "mojaloop/party-lookup.bpmn", files: &mojaloopFiles, Summary: "payer: looks up a party over Mojaloop"},
-		{ProcessID: MojaloopExchangeRate, File: "mojaloop/exchange-rate.bpmn", files: &mojaloopFiles, Summary: "payer: requests an exchange rate over Mojaloop"},
-		{ProcessID: MojaloopExchangeReserve, File: "mojaloop/exchange-reserve.bpmn", files: &mojaloopFiles, Summary: "payer: reserves a currency exchange over Mojaloop"},
-		{ProcessID: MojaloopTransfer, File: "mojaloop/transfer.bpmn", files: &mojaloopFiles, Payment: true, Summary: "payer: payment over Mojaloop: lookup, quote, hold, transfer, book"},
 		{ProcessID: MojaloopParty, File: "mojaloop/party.bpmn", files: &mojaloopFiles, Summary: "payee: responds to a Mojaloop party lookup"},
 		{ProcessID: MojaloopQuote, File: "mojaloop/quote.bpmn", files: &mojaloopFiles, Summary: "payee: responds to a Mojaloop quote request"},
 		{ProcessID: MojaloopLateCredit, File: "mojaloop/late-credit.bpmn", files: &mojaloopFiles, Summary: "payee: checks whether a credit made at the transfer's expiry stands, and reverses it if not"},
-		{ProcessID: MojaloopIncomingTransfer, File: "mojaloop/incoming-transfer.bpmn", files: &mojaloopFiles, Summary: "payee: receives a Mojaloop transfer"},
 		{ProcessID: MojaloopBulk, File: "mojaloop/bulk.bpmn", files: &mojaloopFiles, Summary: "payee: responds to a Mojaloop bulk of quotes or transfers"},
 		{ProcessID: MojaloopFollowed, File: "mojaloop/payment-followed.bpmn", files: &mojaloopFiles, Summary: "payee: tracks the payment of a Mojaloop request to pay that the payer accepted"},
 		{ProcessID: MojaloopRequestToPay, File: "mojaloop/request-to-pay.bpmn", files: &mojaloopFiles, Summary: "payee: sends a request to pay over Mojaloop"},

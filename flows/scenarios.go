@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-//go:embed local/*.test.yaml mojaloop/*.test.yaml payment/*.test.yaml
+//go:embed payment/*.test.yaml
 var scenarioFiles embed.FS
 
 // Scenarios is the flow's scenario file for `payhub flow test`; nil if it has none.

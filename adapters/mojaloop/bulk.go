@@ -74,7 +74,11 @@ func (p *Participant) parts(b bulk) ([]part, error) {
 				ILPPacket: t.ILPPacket, Condition: t.Condition, Expiration: body.Expiration,
 			}
 			once := p.startOf(b, contract.APISchemeTransfers, t.TransferID, p.Flows.Transfer, true, transfer)
-			parts = append(parts, part{Once: once, transfer: transfer})
+			one := part{Once: once, transfer: transfer}
+			if _, payable := incomingTerms(p.Tenant, unpack(t.ILPPacket).QuotesPost, transfer); !payable && p.legs != nil {
+				one.code = fspiop.CodeValidation
+			}
+			parts = append(parts, one)
 		}
 	default:
 		return nil, fmt.Errorf("%q is not a bulk resource", b.Resource)

@@ -78,7 +78,7 @@ type Tolerance struct {
 }
 
 // Flows are the process ids that the scheme's requests start. An empty TransactionRequest, PasswordEntry or Bulk refuses those requests as not
-// implemented.
+// implemented. A hub leaves Transfer empty, because its engine applies the tenant's binding.
 type Flows struct {
 	Party, Quote, Transfer, TransactionRequest, PasswordEntry, Bulk string
 }

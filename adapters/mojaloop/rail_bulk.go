@@ -14,13 +14,10 @@ import (
 // Each transfer of a received bulk is a payment with legs. It differs from a single transfer only in that the bulk's flow sends its
 // response, and passes the switch's notice on.
 
-// startWithLegs returns sdk.ErrNoSteps if a released flow has to take the part. s may be nil.
+// startWithLegs returns sdk.ErrNoSteps if a flow without legs has to take the part. s may be nil.
 func startWithLegs(ctx context.Context, s *railServer, b bulk, one part) error {
 	if s == nil || b.Resource != fspiop.BulkTransfers {
 		return sdk.ErrNoSteps
-	}
-	if err := requireBulkFormat(ctx, s.rail.engine); err != nil {
-		return err
 	}
 	_, err := s.startOffer(ctx, offer{Source: b.Source, Version: b.Version, Body: one.transfer, BulkID: b.ID}, one.BodyHash)
 	return err

@@ -16,9 +16,7 @@ import (
 	"github.com/payhub/payhub/internal/payment/railview"
 )
 
-// Starter starts the payment of a transfer that the switch offers. It returns sdk.ErrNoSteps if the released flow has to take it.
-//
-// Deprecated: Only the hub can implement it, because it names an internal type. Configure a tenant with the scheme mojaloop instead.
+// Starter starts the payment of a transfer that the switch offers. It returns sdk.ErrNoSteps if a flow without legs has to take it.
 type Starter interface {
 	StartIncoming(ctx context.Context, once sdk.Once, terms payment.Terms) (created bool, err error)
 }
@@ -38,8 +36,8 @@ func (r *Rail) Serve(s *Server, starts Starter) {
 // errPass is returned for a message that concerns no payment with legs, or that an operator has to see.
 var errPass = errors.New("the message is not for the rail")
 
-// dispatch offers a request to the rail first. The released handler also words the rejection of every request that is invalid.
-func (s *railServer) dispatch(r *request, released handle) *fspiop.Error {
+// dispatch offers a request to the rail first. The next handler also words the rejection of every request that is invalid.
+func (s *railServer) dispatch(r *request, next handle) *fspiop.Error {
 	err := errPass
 	callback := r.Method == http.MethodPut || r.Method == http.MethodPatch
 	switch {
@@ -63,7 +61,7 @@ func (s *railServer) dispatch(r *request, released handle) *fspiop.Error {
 		err = s.reportTransaction(r)
 	}
 	if errors.Is(err, errPass) {
-		return released(s.Server, r)
+		return next(s.Server, r)
 	}
 	if err != nil {
 		return s.failed(string(r.Resource), err)
@@ -101,24 +99,34 @@ func (s *railServer) receiveOffer(r *request) error {
 		return errPass
 	}
 	created, err := s.startOffer(r.Context(), offer{Source: r.Source, Version: r.answerVersion(), Body: body}, r.hash())
+	if errors.Is(err, errUnpayable) {
+		if _, err = s.engine.Lookup(r.Context(), s.key(contract.APISchemeTransfers, body.TransferID)); errors.Is(err, sdk.ErrNotFound) {
+			s.sayError(r, "/"+body.TransferID, fspiop.CodeValidation)
+			return nil
+		}
+		return cmp.Or(err, errPass) // Its id is taken.
+	}
 	if errors.Is(err, sdk.ErrKeyReused) {
 		return errPass
 	}
 	if created || err != nil && !errors.Is(err, sdk.ErrNoSteps) {
 		return err
 	}
-	if err != nil { // the released handler starts it, or finds that it is a repeat
+	if err != nil { // the next handler starts it, or finds that it is a repeat
 		return errPass
 	}
 	return s.repeatResponse(r, body.TransferID)
 }
 
-// startOffer starts the payment of a transfer once. It returns sdk.ErrNoSteps if the released flow has to take it.
+// errUnpayable means that a transfer's packet is none that we have issued, or that its amount does not fit its currency.
+var errUnpayable = errors.New("the transfer has no valid parties or amount")
+
+// startOffer starts the payment of a transfer once. It returns sdk.ErrNoSteps if a flow without legs has to take it.
 func (s *railServer) startOffer(ctx context.Context, o offer, hash []byte) (created bool, err error) {
 	quote := unpack(o.Body.ILPPacket)
 	terms, payable := incomingTerms(s.Tenant, quote.QuotesPost, o.Body)
 	if !payable {
-		return false, sdk.ErrNoSteps
+		return false, errUnpayable
 	}
 	o.Commit, terms.QuotedFee = s.NeverReserve, cmp.Or(quote.Tariff, "0")
 	terms.Promised, _ = money.Parse(cmp.Or(quote.Promised, terms.Amount.Value), terms.Amount.Currency) // "0" promises nothing

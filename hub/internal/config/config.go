@@ -199,9 +199,6 @@ type Hub struct {
 	JobWait time.Duration `koanf:"jobWait"`
 	// MaxJobs is how many jobs of one money task a node runs at a time for one account system or rail.
 	MaxJobs int `koanf:"maxJobs"`
-	// DefaultFlows selects the flows of a tenant that binds none: legs or released. Empty selects legs, unless a released flow was
-	// replaced by a copy, outside workers may serve the tenants' account systems, or separate connectors may lack a scheme's keys.
-	DefaultFlows string `koanf:"defaultFlows"`
 	// StallTimeout is how long a running payment may make no progress before it gets an incident; 0 is any time.
 	StallTimeout time.Duration `koanf:"stallTimeout"`
 	// SecretReferences is anywhere or strict. With strict, config apply rejects a {{secrets.NAME}} in a setting that is public.

@@ -55,6 +55,10 @@ func (r *fileReader) object(prefix string, node ast.Node) {
 			r.setting(setting, entry)
 			continue
 		}
+		if _, isRetired := findRetired(key); isRetired {
+			r.setting(Setting{Key: key, kind: text}, entry)
+			continue
+		}
 		if isGroup(key) {
 			r.object(key, entry.Value)
 			continue

@@ -56,6 +56,8 @@ type Sources struct {
 type Loaded struct {
 	Config
 	IsDrill bool
+	// Retired is true for each retired key that a source gives its accepted value.
+	Retired map[string]bool
 
 	values     map[string]any
 	origin     map[string]string
@@ -70,18 +72,23 @@ type Loaded struct {
 // the configuration in force. The error lists everything that is wrong, one line each.
 func Load(sources Sources) (*Loaded, error) {
 	loaded := &Loaded{values: map[string]any{}, origin: map[string]string{}, simulators: sources.Simulators, accountSystems: sources.AccountSystems}
+	loaded.Retired = map[string]bool{}
 	var wrong []error
 	for _, read := range []func(Sources) (layer, []error){defaults, file, zeebeEnvironment, environment, flags} {
 		found, errs := read(sources)
 		wrong = append(wrong, errs...)
 		for _, v := range found {
 			value, err := v.convert()
-			if err != nil {
+			switch retired, isRetired := findRetired(v.setting.Key); {
+			case err != nil:
 				wrong = append(wrong, err)
-				continue
+			case !isRetired:
+				loaded.values[v.setting.Key], loaded.origin[v.setting.Key] = value, v.origin
+			case value == retired.Value || value == "":
+				loaded.Retired[retired.Key] = value != ""
+			default:
+				wrong = append(wrong, fmt.Errorf("%s: %s is gone, and %s", v.origin, retired.Key, retired.Otherwise))
 			}
-			loaded.values[v.setting.Key] = value
-			loaded.origin[v.setting.Key] = v.origin
 		}
 	}
 	if len(wrong) > 0 {
@@ -171,8 +178,10 @@ func zeebeEnvironment(s Sources) (found layer, wrong []error) {
 // environment reads the PAYHUB_ variables.
 func environment(s Sources) (found layer, wrong []error) {
 	byName, names := map[string]Setting{}, []string{}
-	for _, setting := range settings {
+	for _, setting := range readable {
 		byName[setting.Env()] = setting
+	}
+	for _, setting := range settings {
 		names = append(names, setting.Env())
 	}
 	for _, entry := range sorted(s.Environ) {

@@ -111,10 +111,6 @@ var settings = []Setting{
 	{"hub.key", "file of the Ed25519 key that this hub signs with; empty is hub.key in engine.data, made at the first start", text, ""},
 	{"hub.jobWait", "backpressure: new payments get 429 while jobs wait longer than this for a worker; 0s is off", duration, "1s"},
 	{"hub.maxJobs", "jobs of one money task that a node runs at a time for one account system or rail; raise it for slow ones", number, 32},
-	{
-		"hub.defaultFlows",
-		"flows of a tenant that binds none: legs or released; empty is legs unless the tenant depends on a released flow", text, "",
-	},
 	{"hub.stallTimeout", "time without progress after which a running payment gets an incident; 0s raises none", duration, "1h"},
 	{"hub.secretReferences", "where config apply accepts {{secrets.NAME}}: anywhere, or strict (secrets, user names, URLs)", text, "anywhere"},
 	{"hub.callbackProxy", "proxy for client callbacks, http(s)://[user:password@]host:port; empty is none", text, ""},

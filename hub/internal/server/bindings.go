@@ -29,13 +29,16 @@ type bindings struct {
 	access  *access.Control
 	tenants *tenant.Directory
 	store   *ops.Store // nil without one
+	// requireBinding is [intake.Starter.RequireBinding].
+	requireBinding func(context.Context, tenant.Tenant, string) error
 	// reloadFailure is why the configuration file's bindings are not in use; nil if they are.
 	reloadFailure atomic.Pointer[string]
 }
 
 // watchBindings reloads the bindings when the configuration file changes, and reports unusable ones as health warnings.
-func watchBindings(n *node, a *access.Control, tenants *tenant.Directory, store *ops.Store) *bindings {
-	b := &bindings{node: n, access: a, tenants: tenants, store: store}
+func watchBindings(h *Host, tenants *tenant.Directory, store *ops.Store) *bindings {
+	n := h.node
+	b := &bindings{node: n, access: h.listeners.access, tenants: tenants, store: store, requireBinding: h.starter.RequireBinding}
 	n.tenants.Store(tenants)
 	n.onActive(func() {
 		for _, t := range tenants.All() { // a restart can change them too
@@ -56,11 +59,7 @@ func watchBindings(n *node, a *access.Control, tenants *tenant.Directory, store 
 // logFlows shows the flow that each tenant pays with, which the configuration does not name for a tenant that binds none.
 func (b *bindings) logFlows() {
 	for _, t := range b.tenants.All() {
-		attributes := []any{"tenant", t.ID, "flow", t.Flow}
-		if t.FallbackFlow != "" && t.FallbackFlow != t.Flow {
-			attributes = append(attributes, "flowBeforeDataFormat3", t.FallbackFlow)
-		}
-		b.node.log.Info("payment flow", attributes...)
+		b.node.log.Info("payment flow", "tenant", t.ID, "flow", t.Flow)
 	}
 }
 
@@ -137,7 +136,12 @@ func (b *bindings) warnings() (list []string) {
 	ctx, cancel := context.WithTimeout(context.Background(), bindingCheckTimeout)
 	defer cancel()
 	for _, t := range b.tenants.All() {
-		for _, purpose := range slices.Concat([]string{tenant.PurposeTransfer}, slices.Sorted(maps.Keys(t.Flows))) {
+		for _, purpose := range retiredPurposes {
+			if unbound, is := errors.AsType[*hooks.BindingError](b.requireBinding(ctx, t, purpose)); is {
+				list = append(list, unbound.Reason)
+			}
+		}
+		for _, purpose := range t.Bound {
 			id, _ := t.FlowFor(purpose)
 			// An id with a placeholder is completed by each request.
 			if _, builtIn := flows.Find(id); !builtIn && id != "" && !strings.Contains(id, "{") && b.missing(ctx, contract.Binding{Process: id}) {

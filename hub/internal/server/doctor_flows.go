@@ -2,13 +2,16 @@ package server
 
 import (
 	"context"
+	"crypto/sha256"
 	"slices"
 
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/engine/enginepb"
 	"github.com/payhub/payhub/hub/internal/authoring/moneytask"
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/server/doctor"
 	"github.com/payhub/payhub/internal/ops"
+	"github.com/payhub/payhub/internal/upgrade"
 )
 
 // flowsWithoutLegs warns of each user's flow whose latest version moves money with ams.* jobs.
@@ -26,7 +29,9 @@ func (x examiner) flowsWithoutLegs(ctx context.Context) (findings []doctor.Findi
 	var files []sdk.Resource
 	seen := map[string]bool{} // The processes of one file share its text.
 	for _, d := range latest {
-		if seen[d.XML] || isBuiltIn(versionOf(d)) {
+		sum := sha256.Sum256([]byte(d.XML))
+		version := &enginepb.LatestProcess{BpmnProcessId: d.ProcessID, ResourceName: d.ResourceName, Checksum: sum[:]}
+		if seen[d.XML] || upgrade.IsBuiltIn(version) {
 			continue
 		}
 		seen[d.XML] = true

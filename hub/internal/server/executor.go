@@ -10,7 +10,6 @@ import (
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/execution/executor"
 	"github.com/payhub/payhub/hub/internal/orders/inbox"
-	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/internal/orders/returns"
 	"github.com/payhub/payhub/hub/internal/records/restored"
 	"github.com/payhub/payhub/hub/internal/rules/velocity"
@@ -51,20 +50,13 @@ func suspenseAccounts(tenants []config.Tenant) func(string, money.Currency) stri
 	return func(tenant string, currency money.Currency) string { return accounts[tenant][string(currency)] }
 }
 
-// loanCentsAccounts returns the lookup of a tenant's account for the cents of loans. It finds none until every node can read that leg.
+// loanCentsAccounts returns the lookup of a tenant's account for the cents of loans.
 func loanCentsAccounts(h *Host) func(context.Context, string, money.Currency) (string, error) {
 	accounts := map[string]map[string]string{}
 	for _, t := range h.Hub.Tenants {
 		accounts[t.ID] = t.LoanCentsAccounts
 	}
 	return func(ctx context.Context, tenant string, currency money.Currency) (string, error) {
-		account := accounts[tenant][string(currency)]
-		if account == "" {
-			return "", nil
-		}
-		if raised, err := h.Client.WritesFormat(ctx, intake.CorrectionFormat); !raised {
-			return "", err
-		}
-		return account, nil
+		return accounts[tenant][string(currency)], nil
 	}
 }

@@ -2,6 +2,7 @@ package server
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io/fs"
 	"os"
@@ -11,9 +12,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/bpmn"
@@ -131,6 +129,8 @@ func (d flowDeployer) start(ctx context.Context) error {
 	switch err = d.deploy(ctx, resources); {
 	case err == nil:
 		return nil
+	case errors.Is(err, sdk.ErrNotSupported):
+		return failed("start", "hub.gateway is a Zeebe, and the role hub needs payhub's own engine", "on Zeebe, run only the role connectors")
 	case !temporary(err):
 		return failed("start", "the flows cannot be deployed: "+err.Error(), "")
 	}
@@ -146,8 +146,7 @@ func (d flowDeployer) start(ctx context.Context) error {
 	return nil
 }
 
-// deploy deploys models together. An engine on data format 1 and an old Zeebe reject the built-in flows with legs, which they could not
-// run anyway, so those are left out of a second attempt.
+// deploy deploys models together.
 func (d flowDeployer) deploy(ctx context.Context, models []sdk.Resource) error {
 	if err := d.awaitOwnStores(ctx); err != nil {
 		return err
@@ -157,15 +156,6 @@ func (d flowDeployer) deploy(ctx context.Context, models []sdk.Resource) error {
 		return err
 	}
 	_, err = d.client.Deploy(ctx, models...)
-	if status.Code(err) != codes.InvalidArgument {
-		return err
-	}
-	others := slices.DeleteFunc(slices.Clone(models), func(r sdk.Resource) bool {
-		return slices.ContainsFunc(flows.WithLegs(), func(f flows.Flow) bool { return flows.BuiltInFolder+f.File == r.Name })
-	})
-	if len(others) < len(models) {
-		_, err = d.client.Deploy(ctx, others...)
-	}
 	return err
 }
 

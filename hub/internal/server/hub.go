@@ -77,10 +77,10 @@ func startPayments(h *Host, gateway *ownGateway, store *ops.Store) (*paymentPart
 		return nil, failed("start", "hub.tenants: "+err.Error(), "")
 	}
 	models := deployed.New(store)
-	if err := openIntake(h, tenants, models, store); err != nil {
+	if err := openIntake(h, tenants, models); err != nil {
 		return nil, err
 	}
-	p := &paymentParts{bindings: watchBindings(h.node, h.listeners.access, tenants, store)}
+	p := &paymentParts{bindings: watchBindings(h, tenants, store)}
 	shareLogouts(h.listeners.access, h.Client)
 	if p.api, p.batches, err = startPaymentAPI(h, tenants, gateway, store); err != nil {
 		return nil, err

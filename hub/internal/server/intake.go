@@ -9,7 +9,6 @@ import (
 	"github.com/payhub/payhub/hub/internal/records/deployed"
 	"github.com/payhub/payhub/hub/internal/rules/grant"
 	"github.com/payhub/payhub/hub/internal/rules/hooks"
-	"github.com/payhub/payhub/internal/ops"
 )
 
 // grantedProcesses reports whether a tenant has a grant without a name for a process, and so lets its callers start it.
@@ -25,14 +24,14 @@ func grantedProcesses(h *Host) func(tenant, process string) bool {
 	return func(tenant, process string) bool { return granted[[2]string{tenant, process}] }
 }
 
-// openIntake opens the entrance of all payments, and serves the jobs of their hooks. store may be nil.
-func openIntake(h *Host, tenants *tenant.Directory, models *deployed.Models, store *ops.Store) error {
-	h.starter = intake.NewStarter(h.Client, tenants, models, flowDeployer{h.process, h.Client, store}.deployAll)
+// openIntake opens the entrance of all payments, and serves the jobs of their hooks.
+func openIntake(h *Host, tenants *tenant.Directory, models *deployed.Models) error {
+	h.starter = intake.NewStarter(h.Client, tenants, models)
 	if err := connectStarter(h); err != nil {
 		return err
 	}
 	h.starter.OwnCustomer, h.starter.SchemeNames = ownCustomers(h), schemeNames(h.Hub.Tenants)
-	h.starter.Defaults, h.starter.Recovery = paymentModels(h, store), recoveryBarrier(h)
+	h.starter.RequireBinding, h.starter.Recovery = requireBinding(h), recoveryBarrier(h)
 	rails, err := h.rails()
 	if err != nil {
 		return err

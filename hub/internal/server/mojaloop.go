@@ -121,7 +121,7 @@ func openParticipant(n *node, t config.Tenant, h *Host) (*mojaloop.Participant, 
 		Tolerance: mojaloop.Tolerance{UnsignedParties: m.UnsignedParties, MaxFeePercent: m.MaxFeePercent},
 		OAuth:     mojaloop.OAuth{TokenURL: m.OAuth.TokenURL, ClientID: m.OAuth.ClientID, ClientSecret: m.OAuth.ClientSecret},
 		Flows: mojaloop.Flows{
-			Party: flows.MojaloopParty, Quote: flows.MojaloopQuote, Transfer: flows.MojaloopIncomingTransfer, TransactionRequest: flows.MojaloopRequest,
+			Party: flows.MojaloopParty, Quote: flows.MojaloopQuote, TransactionRequest: flows.MojaloopRequest,
 			PasswordEntry: flows.MojaloopPasswordEntry, Bulk: flows.MojaloopBulk,
 		},
 	}

@@ -30,7 +30,7 @@ func WireScenario(settings *config.Loaded, mocks scenario.Mocks) (scenario.Hub, 
 	h.tenants.Store(tenants)
 	handlers, err := executorHandlers(h)
 	if err == nil {
-		err = openIntake(h, tenants, mocks.Models, nil)
+		err = openIntake(h, tenants, mocks.Models)
 	}
 	if err == nil {
 		err = serveStarts(h, mocks.Models)

@@ -7,10 +7,8 @@ import (
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/config"
-	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/internal/records/settings"
 	"github.com/payhub/payhub/internal/auth/guard"
-	"github.com/payhub/payhub/internal/payment"
 )
 
 // Propose implements admin.SettingsService. It calls no address of the document, which has not been approved yet.
@@ -29,13 +27,6 @@ func (f *follower) Propose(ctx context.Context, c settings.Change) (settings.Cha
 		if err := next.CheckReferences(settingsKinds); err != nil {
 			return c, f.reject(err)
 		}
-	}
-	rules, err := intake.Rules(ctx, f.root.workers.client)
-	if err != nil {
-		return c, err
-	}
-	if rules == payment.FirstRules { // a node of an earlier release would stay on its file
-		return c, f.reject(errors.New("they need data format 4: upgrade all nodes, and run payhub cluster raise-format"))
 	}
 	history, err := f.History(ctx)
 	if err != nil {

@@ -35,7 +35,6 @@ func fingerprintsOf(p process) fingerprints {
 	if p.HasRole("hub") {
 		own.Settings["gateway.security.roles"] = config.Fingerprint(p.listeners.access.Roles())
 		own.Settings["operations.fourEyes"] = config.Fingerprint(slices.Sorted(slices.Values(p.Operations.FourEyes)))
-		own.Settings["hub.defaultFlows"] = config.Fingerprint(p.Hub.DefaultFlows)
 	}
 	return own
 }

@@ -1,13 +1,11 @@
 package server
 
 import (
-	"bytes"
 	"cmp"
 	"fmt"
 	"maps"
 	"slices"
 
-	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
@@ -18,17 +16,13 @@ import (
 
 // schemeFlows are the default payment flows, by scheme.
 var schemeFlows = map[string]string{
-	tenant.SchemeLocal:    flows.LocalTransfer,
-	tenant.SchemeMojaloop: "mojaloop-transfer",
+	tenant.SchemeLocal:    contract.PaymentBetweenAccounts,
+	tenant.SchemeMojaloop: contract.PaymentPayout,
 }
 
 // tenantsOf applies the defaults and returns the directory. Two tenants of the local scheme, if they are the only ones, are each other's
 // default payee.
 func tenantsOf(n *node, configured []config.Tenant) (*tenant.Directory, error) {
-	if !slices.Contains([]string{"", "legs", "released"}, n.Hub.DefaultFlows) {
-		return nil, fmt.Errorf("hub.defaultFlows is %q: use legs or released", n.Hub.DefaultFlows)
-	}
-	dev, legsAtScheme := n.dev, legsByDefault(n, configured)
 	list := make([]tenant.Tenant, len(configured))
 	for i, t := range configured {
 		bound, err := hooksOf(t)
@@ -39,26 +33,25 @@ func tenantsOf(n *node, configured []config.Tenant) (*tenant.Directory, error) {
 		if err != nil {
 			return nil, fmt.Errorf("tenant %q: %w", t.ID, err)
 		}
+		purposes := slices.Sorted(maps.Keys(own))
 		named, bindsTransfer := own[tenant.PurposeTransfer]
 		delete(own, tenant.PurposeTransfer)
 		scheme := cmp.Or(t.Scheme, tenant.SchemeLocal)
-		legs := legsAtScheme[scheme] && (scheme == tenant.SchemeLocal || !usesPheeFlows(t))
 		list[i] = tenant.Tenant{
 			ID: t.ID, Clients: t.Clients, Scheme: scheme, Flow: schemeFlows[scheme], Flows: own, DefaultPayee: t.DefaultPayee,
 			AccountSystem: cmp.Or(t.AccountSystem.Kind, "ledger"), ConflictStatus: t.ConflictStatus, LatePolicy: contract.LatePolicy(t.LatePolicy),
 			SignatureMode: t.Signature.Mode, SignatureKey: t.Signature.Key, SignKey: t.Signature.SignKey,
-			CallbackHosts: t.Callbacks.Hosts, CallbackPrivate: t.Callbacks.Private || dev,
+			CallbackHosts: t.Callbacks.Hosts, CallbackPrivate: t.Callbacks.Private || n.dev,
 			CallbackMethod: t.Callbacks.Method, Times: timesOf(t), HoldDuplicateBatches: t.DuplicateBatches == "hold",
 			PartialRefunds: t.PartialRefunds, Rails: railIDs(t), Routes: routesOf(t), Limited: len(t.PayerLimits) > 0, Hooks: bound, Pins: pins,
 			Fees: feesOf(t.Fees), Checks: checksOf(t), Country: t.Country, Systems: systemsOf(t), CollectionKeys: t.CollectionKeys,
-			CollectionRepeats: t.CollectionRepeats,
+			CollectionRepeats: t.CollectionRepeats, Bound: purposes,
 		}
 		if err := checkCodes(t); err != nil {
 			return nil, fmt.Errorf("tenant %q: %w", t.ID, err)
 		}
 		list[i].Flows = withStandard(own, tenant.PurposeAccountValidation, flows.AccountValidation)
 		list[i].Flows = withStandard(list[i].Flows, tenant.PurposeRefund, flows.Refund)
-		list[i].Flows = withMobileFlows(list[i].Flows, t, dev)
 		if scheme == tenant.SchemeLocal {
 			list[i].Flows = withStandard(list[i].Flows, tenant.PurposeTransactionRequest, flows.RequestToPay)
 			list[i].Flows = withStandard(list[i].Flows, tenant.PurposePartyRegistration, flows.PartyRegistration)
@@ -69,58 +62,19 @@ func tenantsOf(n *node, configured []config.Tenant) (*tenant.Directory, error) {
 			list[i].Flows = withStandard(list[i].Flows, tenant.PurposeBulkRegistration, flows.MojaloopRegistrations)
 			list[i].Flows = withStandard(list[i].Flows, tenant.PurposePartyRemoval, flows.MojaloopRemoval)
 			list[i].Flows = withStandard(list[i].Flows, tenant.PurposePartyHolder, flows.MojaloopHolder)
-			if legs {
+			if !usesPheeFlows(t) {
 				list[i].Flows = withStandard(list[i].Flows, tenant.PurposeIncomingTransfer, contract.PaymentCollection)
 			}
 		}
 		if bindsTransfer {
 			list[i].Flow = tenant.Expand(named, t.ID)
-		} else if legs && scheme == tenant.SchemeLocal {
-			list[i].Flow, list[i].FallbackFlow = contract.PaymentBetweenAccounts, flows.LocalTransfer
-		} else if legs {
-			list[i].Flow, list[i].FallbackFlow = contract.PaymentPayout, flows.MojaloopTransfer
-		} else if n.Hub.DefaultFlows == "" && !usesPheeFlows(t) {
-			list[i].FallbackFlow = list[i].Flow // it binds no flow, so its stored model decides
 		}
+		withoutSuccessor(&list[i], t)
 	}
 	if len(list) == 2 && list[0].Scheme == tenant.SchemeLocal && list[1].Scheme == tenant.SchemeLocal {
 		list[0].DefaultPayee, list[1].DefaultPayee = cmp.Or(list[0].DefaultPayee, list[1].ID), cmp.Or(list[1].DefaultPayee, list[0].ID)
 	}
 	return tenant.New(list...)
-}
-
-func withMobileFlows(own map[string]string, t config.Tenant, dev bool) map[string]string {
-	if dev || t.GSMA.URL != "" {
-		own = withStandard(own, tenant.PurposeGSMATransfer, flows.GSMATransfer)
-	}
-	if dev || t.MPESA.URL != "" {
-		own = withStandard(own, tenant.PurposeCollection, "mobile-{scheme}-collection")
-	}
-	return own
-}
-
-// legsByDefault reports, for each scheme, whether a tenant that binds no flow gets those with legs. Without the setting it keeps the
-// released flows where the change would break its installation.
-func legsByDefault(n *node, configured []config.Tenant) map[string]bool {
-	if n.Hub.DefaultFlows != "" {
-		legs := n.Hub.DefaultFlows == "legs"
-		return map[string]bool{tenant.SchemeLocal: legs, tenant.SchemeMojaloop: legs}
-	}
-	executes := n.dev || n.HasRole("connectors")
-	unserved := func(t config.Tenant) bool { return t.AccountSystem.Kind == "" && t.AccountSystem.URL == "" }
-	if !executes && slices.ContainsFunc(configured, unserved) { // outside workers may serve the released flows' jobs
-		return nil
-	}
-	models, err := startupFlows(n)
-	replaced := func(processID string) bool {
-		released, _ := flows.Find(processID)
-		return err == nil && !slices.ContainsFunc(models, func(r sdk.Resource) bool { return bytes.Equal(r.Content, released.BPMN()) })
-	}
-	return map[string]bool{
-		tenant.SchemeLocal: !slices.ContainsFunc(supersededFlows[tenant.SchemeLocal], replaced),
-		// With the released flows only the role hub calls the switch, so separate connectors may lack the scheme's keys.
-		tenant.SchemeMojaloop: executes && !slices.ContainsFunc(supersededFlows[tenant.SchemeMojaloop], replaced),
-	}
 }
 
 // timesOf returns a tenant's timeouts.

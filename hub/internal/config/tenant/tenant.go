@@ -60,8 +60,8 @@ type Tenant struct {
 	Scheme        string // SchemeLocal or SchemeMojaloop
 	AccountSystem string // kind of its account system, e.g. ledger
 
-	// FallbackFlow replaces Flow where the engine cannot run a flow with legs: on an older data format, and on Zeebe.
-	FallbackFlow string
+	// Bound are the purposes whose flow its settings name. The others have the default.
+	Bound []string
 	// Fees are the rules for the fees that its hooks and flows add.
 	Fees Fees
 	// Checks guard against mistakes in its flows and hooks.
@@ -135,6 +135,9 @@ func (t Tenant) FlowFor(purpose string) (id string, ok bool) {
 	}
 	return Expand(id, t.ID), ok
 }
+
+// Binds reports whether the tenant's settings name the flow of a purpose.
+func (t Tenant) Binds(purpose string) bool { return slices.Contains(t.Bound, purpose) }
 
 // SpokenForBy tells whether who has shown a certificate of this common name may speak for the tenant.
 func (t Tenant) SpokenForBy(name string) bool {
@@ -236,7 +239,7 @@ func (d *Directory) Rebind(next *Directory) (changed []string, err error) {
 	}
 	for _, source := range next.All() {
 		t := byID[source.ID]
-		t.Flow, t.FallbackFlow, t.Flows = source.Flow, source.FallbackFlow, source.Flows
+		t.Flow, t.Flows, t.Bound = source.Flow, source.Flows, source.Bound
 		t.Hooks, t.Fees, t.Checks, t.Pins = source.Hooks, source.Fees, source.Checks, source.Pins
 		if !reflect.DeepEqual(t, byID[t.ID]) {
 			byID[t.ID], changed = t, append(changed, t.ID)

@@ -47,12 +47,8 @@ func (s *Service) SubmitForFlow(ctx context.Context, o FlowOrder) error {
 
 func requireLegs(r *Request, owner tenant.Tenant) {
 	r.Legacy = nil
-	defaultFlow := contract.PaymentBetweenAccounts
 	if owner.Scheme == tenant.SchemeMojaloop {
-		r.Terms.PayeeTenant, r.Terms.PayeeRail, defaultFlow = "", tenant.SchemeMojaloop, contract.PaymentPayout
-	}
-	if bindsNoFlow := owner.FallbackFlow != ""; bindsNoFlow {
-		r.Once.ProcessID = defaultFlow
+		r.Terms.PayeeTenant, r.Terms.PayeeRail = "", tenant.SchemeMojaloop
 	}
 }
 

@@ -11,35 +11,26 @@ import (
 	"github.com/payhub/payhub/internal/payment/journal"
 )
 
-// startEither starts a payment that a flow of either model can run. The engine decides whether the flow has money tasks, so a new
+// startEither starts a payment that a flow with or without legs can run. The engine decides whether the flow has money tasks, so a new
 // version of it counts at once.
 func (s *Starter) startEither(ctx context.Context, r Request) (sdk.Instance, bool, error) {
 	owner, _ := s.tenants.Get(r.Terms.Owner())
-	flow, err := s.flowOf(ctx, owner, r.Once.ProcessID)
-	if err != nil {
-		return sdk.Instance{}, false, err
-	}
-	r.Once.ProcessID = flow
 	withLegs, possible := r.withLegs(owner)
-	if possible && r.Legacy.PayerCurrency != "" {
-		withLegs.Terms = withConversion(withLegs.Terms, owner, r.Legacy.PayerCurrency)
-		if possible, err = s.convertsWithLegs(ctx); err != nil {
-			return sdk.Instance{}, false, err
-		}
-	}
 	if possible {
+		if r.Legacy.PayerCurrency != "" {
+			withLegs.Terms = withConversion(withLegs.Terms, owner, r.Legacy.PayerCurrency)
+		}
 		instance, created, err := s.withLegs(ctx, withLegs)
-		needsLegs := owner.FallbackFlow == "" && hasLegs(r.Once.ProcessID)
-		if needsLegs || !errors.Is(err, sdk.ErrNoSteps) {
+		if hasLegs(r.Once.ProcessID) || !errors.Is(err, sdk.ErrNoSteps) {
 			return instance, created, explainNoSteps(r.Once.ProcessID, err)
 		}
 	}
-	rules, err := Rules(ctx, s.Client)
-	if err != nil {
-		return sdk.Instance{}, false, err
+	// The original has no legs to reverse, so its refund runs the flow that is stored beside it.
+	if r.Terms.RefundOf != "" && r.Once.ProcessID == contract.PaymentPayout {
+		r.Once.ProcessID, r.Once.Version = flows.MojaloopTransfer, 0
 	}
-	r.Terms.Rules = rules
-	if r, err = withNamedDFSP(s, owner, r); err != nil {
+	r, err := withNamedDFSP(s, owner, r)
+	if err != nil {
 		return sdk.Instance{}, false, err
 	}
 	if err := checkDefaultSystems(s.tenants, r); err != nil {
@@ -63,17 +54,21 @@ func (r Request) withLegs(owner tenant.Tenant) (_ Request, possible bool) {
 	return r, paysOut && r.Terms.RefundOf == ""
 }
 
-// flowOf replaces a tenant's default flow with that of its payment model.
-func (s *Starter) flowOf(ctx context.Context, t tenant.Tenant, flow string) (string, error) {
-	isDefault := flow == t.Flow && t.FallbackFlow != ""
-	if !isDefault || s.Defaults == nil {
-		return flow, nil
+// checkBinding applies [Starter.RequireBinding] to the payments whose flow the tenant chooses.
+func (s *Starter) checkBinding(ctx context.Context, r Request) error {
+	owner, _ := s.tenants.Get(r.Terms.Owner())
+	waits := r.Terms.ExecuteAt != 0 || r.Terms.ConfirmMillis != 0
+	switch {
+	case s.RequireBinding == nil:
+		return nil
+	case r.Once.API == contract.APISchemeTransfers:
+		return s.RequireBinding(ctx, owner, tenant.PurposeIncomingTransfer)
+	case r.Once.API == journal.APIGSMATransfer:
+		return s.RequireBinding(ctx, owner, tenant.PurposeGSMATransfer)
+	case r.Once.API == journal.APICollection && r.Legacy != nil:
+		return s.RequireBinding(ctx, owner, tenant.PurposeCollection)
+	case r.Once.ProcessID == owner.Flow && (r.Legacy != nil || waits):
+		return s.RequireBinding(ctx, owner, tenant.PurposeTransfer)
 	}
-	switch legs, err := s.Defaults.HasLegs(ctx, t); {
-	case !legs:
-		return t.FallbackFlow, err
-	case t.Scheme == tenant.SchemeMojaloop:
-		return contract.PaymentPayout, nil
-	}
-	return contract.PaymentBetweenAccounts, nil
+	return nil
 }

@@ -1,11 +1,9 @@
 package intake
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
-	"slices"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows"
@@ -27,7 +25,7 @@ type Legacy struct {
 func (l Legacy) terms(t payment.Terms) observer.Terms {
 	return observer.Terms{
 		TransactionID: t.TransactionID, Tenant: t.Tenant, PayeeTenant: t.PayeeTenant, Payer: t.Payer, Payee: t.Payee, Amount: t.Amount,
-		CorrelationID: t.CorrelationID, RefundOf: t.RefundOf, CreatedBy: t.CreatedBy, CheckPostings: t.Rules != payment.FirstRules,
+		CorrelationID: t.CorrelationID, RefundOf: t.RefundOf, CreatedBy: t.CreatedBy, CheckPostings: true,
 		PayerCurrency: l.PayerCurrency, FeesOnTop: l.FeesOnTop, PayerAccount: l.PayerAccount, PayeeAccount: l.PayeeAccount,
 	}
 }
@@ -76,47 +74,28 @@ func (s *Starter) withoutLegs(ctx context.Context, owner tenant.Tenant, once sdk
 			return sdk.Instance{}, false, err
 		}
 	}
-	once.ProcessID = fallback(owner, once.ProcessID)
+	return s.createWithoutLegs(ctx, once)
+}
+
+// receiveWithoutLegs starts a scheme's transfer in the flow that its tenant has bound. [Starter.StartIncoming] has found that it has no
+// money tasks, or that the transfer's id is taken.
+func (s *Starter) receiveWithoutLegs(ctx context.Context, once sdk.Once) (sdk.Instance, bool, error) {
+	owner, _ := s.tenants.Get(once.Tenant)
+	flow, err := FlowFor(owner, tenant.PurposeIncomingTransfer)
+	if err != nil {
+		return s.repeat(ctx, once, err)
+	}
+	once.ProcessID = flow
+	if err := s.pin(ctx, &once); err != nil {
+		return sdk.Instance{}, false, err
+	}
+	return s.createWithoutLegs(ctx, once)
+}
+
+func (s *Starter) createWithoutLegs(ctx context.Context, once sdk.Once) (sdk.Instance, bool, error) {
+	if hasLegs(once.ProcessID) {
+		reason := fmt.Sprintf("the flow %q needs legs, and this payment can have none", once.ProcessID)
+		return s.repeat(ctx, once, &hooks.BindingError{Reason: reason})
+	}
 	return s.Starter.CreateOnce(ctx, once)
-}
-
-// Create is that of the client. Payments start this way on a plain Zeebe, where they have no legs.
-func (s *Starter) Create(ctx context.Context, processID string, variables any) (sdk.Instance, error) {
-	if slices.ContainsFunc(s.tenants.All(), func(t tenant.Tenant) bool { return t.Pins[processID] != "" }) {
-		reason := fmt.Sprintf("the flow %q is pinned to a version, which needs payhub's own engine", processID)
-		return sdk.Instance{}, &hooks.BindingError{Reason: reason}
-	}
-	processID = cmp.Or(releasedDefaults[processID], processID)
-	return s.Starter.Create(ctx, processID, variables)
-}
-
-// releasedDefaults are the released flows that take the place of the default flows with legs.
-var releasedDefaults = map[string]string{
-	contract.PaymentBetweenAccounts: flows.LocalTransfer, contract.PaymentPayout: flows.MojaloopTransfer,
-}
-
-func fallback(t tenant.Tenant, flow string) string {
-	if flow == t.Flow || releasedDefaults[flow] == t.FallbackFlow {
-		return cmp.Or(t.FallbackFlow, flow)
-	}
-	return flow
-}
-
-// ConversionFlows stands in [Models.Replaced] for the released flows that only a conversion calls.
-const ConversionFlows = "conversion"
-
-// convertsWithLegs is false while an older node may run the payment, or if a user's copy of a conversion's flow has to.
-func (s *Starter) convertsWithLegs(ctx context.Context) (bool, error) {
-	if rules, err := Rules(ctx, s.Client); rules == payment.FirstRules {
-		return false, err
-	}
-	return s.Defaults == nil || !s.Defaults.Replaced(ctx, ConversionFlows), nil
-}
-
-// leaveToReleasedFlow returns sdk.ErrNoSteps for a scheme's transfer, unless it is new and the node's settings may be outdated.
-func (s *Starter) leaveToReleasedFlow(ctx context.Context, once sdk.Once, terms payment.Terms) error {
-	if err := s.checkSettings(ctx, terms); err != nil {
-		return cmp.Or(s.UnlessRepeated(ctx, once.OnceKey, err), sdk.ErrNoSteps)
-	}
-	return sdk.ErrNoSteps
 }

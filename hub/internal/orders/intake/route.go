@@ -126,7 +126,7 @@ func routeToInstitution(o Order, r *Request, institution string) (err error) {
 	// The same account number may be a stranger's here. A tenant's own flow may read the code.
 	dropsBankCode := executor.NeedsBankCode(o.Payee, o.Instruction.To) || o.Instruction.To.BankCode != "" && !o.Instruction.To.BankCodeOptional
 	switch {
-	case dropsBankCode && unnamed && o.Tenant.FallbackFlow != "":
+	case dropsBankCode && unnamed && !o.Tenant.Binds(tenant.PurposeTransfer):
 		return invalid(Malformed, FieldPayeeBankCode, "needs a rail, and no route matches: name one as %s", FieldPayeeInstitution)
 	case o.Confirm && o.converts():
 		return invalid(Malformed, FieldConfirm, "must be absent: a payment with payerCurrency always waits for the payer's consent")

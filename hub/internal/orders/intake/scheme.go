@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"slices"
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
@@ -16,60 +16,26 @@ import (
 	"github.com/payhub/payhub/internal/payment"
 )
 
-// StartIncoming starts the payment of a transfer that a Mojaloop scheme offers. It returns sdk.ErrNoSteps if the released flow has to
-// take the transfer instead.
+// StartIncoming starts the payment of a transfer that a Mojaloop scheme offers. It returns sdk.ErrNoSteps if the tenant has bound a flow
+// without money tasks.
 func (s *Starter) StartIncoming(ctx context.Context, once sdk.Once, terms payment.Terms) (created bool, err error) {
 	owner, _ := s.tenants.Get(terms.Owner())
-	once.ProcessID, err = s.incomingFlow(ctx, owner)
-	if errors.Is(err, sdk.ErrNoSteps) {
-		return false, s.leaveToReleasedFlow(ctx, once, terms)
-	}
-	if err != nil {
+	if once.ProcessID, err = FlowFor(owner, tenant.PurposeIncomingTransfer); err != nil {
 		return false, err
-	}
-	if terms.Evidence.RefundedTransfer != "" {
-		isRaised, err := s.Client.WritesFormat(ctx, CorrectionFormat)
-		if err != nil {
-			return false, err
-		}
-		if !isRaised { // A node of the last release would close the payment without recording it.
-			terms.Evidence.RefundedTransfer = ""
-		}
 	}
 	terms.CreatedBy, terms.Entrance = payment.CreatedByRail(terms.PayerRail), contract.EntranceRail
 	_, created, err = s.Start(ctx, Request{Once: once, Terms: terms, callerFallsBack: true})
 	return created, err
 }
 
-// incomingFlow returns the flow of the transfers that a tenant receives, or sdk.ErrNoSteps.
-func (s *Starter) incomingFlow(ctx context.Context, owner tenant.Tenant) (string, error) {
-	flow, bound := owner.FlowFor(tenant.PurposeIncomingTransfer)
-	if !bound {
-		return "", sdk.ErrNoSteps
-	}
-	if flow == contract.PaymentCollection && s.Defaults != nil {
-		if legs, err := s.Defaults.HasLegs(ctx, owner); !legs {
-			return "", cmp.Or(err, sdk.ErrNoSteps)
-		}
-	}
-	return flow, nil
-}
-
-// CheckQuote runs the payee's hooks for a quote of a Mojaloop scheme. The result has no outcome while a hook is running. A tenant on
-// the released flows runs its hooks only for the transfer.
+// CheckQuote runs the payee's hooks for a quote of a Mojaloop scheme. The result has no outcome while a hook is running. The retired
+// flow cannot keep what a quote promises, so it runs the hooks only for the transfer.
 func (s *Starter) CheckQuote(ctx context.Context, id string, terms payment.Terms, payee payment.Leg) (contract.HookRun, error) {
 	passed := contract.HookRun{Result: contract.Result{Outcome: contract.Done}}
 	owner, _ := s.tenants.Get(terms.Owner())
 	calls := hooks.Bind(new(sdk.Once), hooks.Parties{Payee: owner, Owner: owner.ID, Currency: terms.Amount.Currency, Legs: true})
-	if len(calls) == 0 {
+	if flow, bound := owner.FlowFor(tenant.PurposeIncomingTransfer); len(calls) == 0 || !bound || flow == flows.MojaloopIncomingTransfer {
 		return passed, nil
-	}
-	_, err := s.incomingFlow(ctx, owner)
-	if errors.Is(err, sdk.ErrNoSteps) {
-		return passed, nil
-	}
-	if err != nil {
-		return contract.HookRun{}, err
 	}
 	return hooks.Screener{Engine: s.Client, Evaluate: hooks.EvaluateAt(s.Client)}.Quote(ctx, id, calls, terms, payee)
 }
@@ -80,7 +46,7 @@ func (s *Starter) WithholdsPromise(ctx context.Context, tenantID string, net boo
 	owner, _ := s.tenants.Get(tenantID)
 	flow, bound := owner.FlowFor(tenant.PurposeIncomingTransfer)
 	mustPromise := net && owner.Checks.Strict
-	if !bound || mustPromise {
+	if !bound || mustPromise || flow == flows.MojaloopIncomingTransfer {
 		return false
 	}
 	if adds, known := s.models.AddsLegs(ctx, flow); known {
@@ -104,14 +70,8 @@ func withDetails(r Request) payment.Terms {
 // by default. A tenant's own flow may have checks, so its payments stay as they are.
 func (s *Starter) bypassScheme(ctx context.Context, r *Request) error {
 	owner, _ := s.tenants.Get(r.Terms.Owner())
-	if s.OwnCustomer == nil || owner.Scheme != tenant.SchemeMojaloop || !r.isPlainTransfer() {
+	if s.OwnCustomer == nil || owner.Scheme != tenant.SchemeMojaloop || !r.isPlainTransfer() || r.Once.ProcessID != contract.PaymentPayout {
 		return nil
-	}
-	if flow, err := s.flowOf(ctx, owner, r.Once.ProcessID); flow != contract.PaymentPayout {
-		return err
-	}
-	if rules, err := Rules(ctx, s.Client); rules == payment.FirstRules {
-		return err
 	}
 	payee := r.Terms.Payee
 	payee.FSP = cmp.Or(payee.FSP, r.Terms.PayeeTenant, r.Counterparty)

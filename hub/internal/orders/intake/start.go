@@ -28,10 +28,8 @@ type Starter struct {
 	*hooks.Starter
 	tenants *tenant.Directory
 	models  *deployed.Models
-	// deploy deploys the built-in flows. A cluster on data format 1 has rejected those with legs, and its format may be raised at any time.
-	deploy func(context.Context) error
-	// Defaults chooses the flows of a tenant that binds none. It is nil if the configuration has chosen.
-	Defaults *Models
+	// RequireBinding returns an error if a tenant must bind a flow for a purpose before it makes such payments. It may be nil.
+	RequireBinding func(ctx context.Context, t tenant.Tenant, purpose string) error
 	// Recovery keeps new payments out between a restore and its recovery. It may be nil.
 	Recovery *restored.Barrier
 	// Stop keeps them out while a store has another log, whatever the settings are. It may be nil.
@@ -52,8 +50,8 @@ type Starter struct {
 }
 
 // NewStarter wraps a client.
-func NewStarter(client *sdk.Client, tenants *tenant.Directory, models *deployed.Models, deploy func(context.Context) error) *Starter {
-	return &Starter{Starter: hooks.NewStarter(client, tenants), tenants: tenants, models: models, deploy: deploy}
+func NewStarter(client *sdk.Client, tenants *tenant.Directory, models *deployed.Models) *Starter {
+	return &Starter{Starter: hooks.NewStarter(client, tenants), tenants: tenants, models: models}
 }
 
 // Start starts a payment, once for its key. created is false for a repeated request.
@@ -62,6 +60,9 @@ func (s *Starter) Start(ctx context.Context, r Request) (_ sdk.Instance, created
 		return s.repeat(ctx, r.Once, err)
 	}
 	if err := s.checkStopped(ctx); err != nil {
+		return s.repeat(ctx, r.Once, err)
+	}
+	if err := s.checkBinding(ctx, r); err != nil {
 		return s.repeat(ctx, r.Once, err)
 	}
 	if err := s.bypassScheme(ctx, &r); err != nil {
@@ -77,7 +78,7 @@ func (s *Starter) Start(ctx context.Context, r Request) (_ sdk.Instance, created
 		return s.startEither(ctx, r)
 	}
 	instance, created, err := s.withLegs(ctx, r)
-	if r.callerFallsBack {
+	if r.callerFallsBack && !hasLegs(r.Once.ProcessID) {
 		return instance, created, err
 	}
 	return instance, created, explainNoSteps(r.Once.ProcessID, err)
@@ -89,6 +90,9 @@ func (s *Starter) CreateOnce(ctx context.Context, once sdk.Once) (sdk.Instance, 
 		if terms, ok := once.Journal.Variables.(payment.Terms); ok {
 			return s.Start(ctx, Request{Once: once, Terms: terms})
 		}
+	}
+	if once.API == contract.APISchemeTransfers {
+		return s.receiveWithoutLegs(ctx, once)
 	}
 	if err := s.pin(ctx, &once); err != nil {
 		return sdk.Instance{}, false, err
@@ -114,9 +118,6 @@ func (s *Starter) withLegs(ctx context.Context, r Request) (sdk.Instance, bool, 
 		return s.repeat(ctx, r.Once, err)
 	}
 	instance, created, err := s.Client.CreateOnce(ctx, once)
-	if status.Code(err) == codes.NotFound && hasLegs(once.ProcessID) && s.deploy(ctx) == nil {
-		return s.Client.CreateOnce(ctx, once)
-	}
 	if created || errors.Is(err, sdk.ErrNoSteps) {
 		s.ranWithLegs.Store(once.ProcessID, created)
 	}
@@ -125,17 +126,7 @@ func (s *Starter) withLegs(ctx context.Context, r Request) (sdk.Instance, bool, 
 
 // admit routes and checks a new payment, and returns its start.
 func (s *Starter) admit(ctx context.Context, r Request) (sdk.Once, error) {
-	rules, err := Rules(ctx, s.Client)
-	if err != nil {
-		return sdk.Once{}, err
-	}
-	r.Terms.Rules = rules
-	if r.Terms.ExecuteAt != 0 && rules == payment.FirstRules { // a node of the older release would pay at once
-		return sdk.Once{}, &hooks.BindingError{Reason: "a later date needs data format 4"}
-	}
-	if err := checkPostings(ctx, s.Client, r.Terms); err != nil {
-		return sdk.Once{}, err
-	}
+	r.Terms.Rules = payment.CurrentRules
 	if err := decideRoute(ctx, s.Client, s.tenants, &r.Terms); err != nil {
 		return sdk.Once{}, err
 	}

@@ -1,0 +1,155 @@
+package upgrade
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/engine/enginepb"
+	"github.com/payhub/payhub/flows"
+)
+
+// FormerDefault is the retired flow that served a purpose of a tenant which binds no flow for it.
+type FormerDefault struct {
+	// Tenant, Scheme and Purpose are as in the tenant's settings.
+	Tenant, Scheme, Purpose string
+	// Flow is the retired flow. Instead says how to pay with legs.
+	Flow, Instead string
+	// ByRoles is true if the node's roles kept a tenant on Flow until its choice was stored: outside workers may serve its jobs.
+	ByRoles bool
+}
+
+// UnboundError rejects a payment that the default flow would make without the checks, or the workers, that its tenant relies on.
+type UnboundError struct {
+	FormerDefault
+	// Cause says how the tenant relies on the retired flow.
+	Cause string
+}
+
+// Error has the line to add.
+func (e *UnboundError) Error() string {
+	flow := e.Flow
+	if strings.Contains(flow, "{") { // A placeholder would open a mapping in YAML.
+		flow = strconv.Quote(flow)
+	}
+	return fmt.Sprintf("tenant %q must bind a flow, because %s. To keep that flow, add this to the tenant's settings: flows: {%s: %s}. "+
+		"To pay with legs instead, %s", e.Tenant, e.Cause, e.Purpose, flow, e.Instead)
+}
+
+// calledFlows are those that a retired flow calls and its successor does not. A site may have put its checks into one of them.
+var calledFlows = map[string][]string{
+	flows.MojaloopTransfer: {flows.MojaloopPartyLookup, flows.MojaloopExchangeRate, flows.MojaloopExchangeReserve},
+}
+
+var watchedFlows = append([]string{flows.LocalTransfer, flows.MojaloopTransfer, flows.MojaloopIncomingTransfer, flows.GSMATransfer},
+	calledFlows[flows.MojaloopTransfer]...)
+
+const (
+	// deployedTTL is how long a deployment may go unnoticed.
+	deployedTTL = time.Second
+	// refreshTimeout bounds the wait of the one payment that renews a known result.
+	refreshTimeout = 500 * time.Millisecond
+)
+
+// RetiredFlows finds the tenants that rely on a retired flow without binding it. It is safe for concurrent use.
+type RetiredFlows struct {
+	// Latest returns the latest version of each process that is deployed.
+	Latest func(ctx context.Context, ids ...string) ([]*enginepb.LatestProcess, error)
+	Lookup func(ctx context.Context, key sdk.OnceKey) (sdk.InstanceView, error)
+	Now    func() time.Time
+
+	deployed   atomic.Pointer[deployedFlows]
+	refreshing atomic.Bool
+	models     sync.Map // storedModel by sdk.OnceKey
+}
+
+type deployedFlows struct {
+	// isChanged has an entry for each watched flow that is deployed.
+	isChanged map[string]bool
+	readAt    time.Time
+}
+
+// Check returns an *UnboundError if the tenant relies on the retired flow, and the engine's error if that cannot be read.
+func (r *RetiredFlows) Check(ctx context.Context, d FormerDefault) error {
+	isChanged, err := r.readDeployed(ctx)
+	if _, isDeployed := isChanged[d.Flow]; err != nil || !isDeployed {
+		return err
+	}
+	for _, id := range append([]string{d.Flow}, calledFlows[d.Flow]...) {
+		if isChanged[id] {
+			return &UnboundError{d, "a changed copy of " + id + " is deployed, whose checks the default flow would skip"}
+		}
+	}
+	if d.Flow == flows.GSMATransfer { // The stored model never chose that one.
+		return nil
+	}
+	switch model, err := r.readModel(ctx, d); {
+	case err != nil:
+		return err
+	case model.isStored && !model.Legs:
+		return &UnboundError{d, "it has paid with " + d.Flow + " so far"}
+	case !model.isStored && d.ByRoles:
+		return &UnboundError{d, "this node lacks the role connectors, so other workers may be serving " + d.Flow}
+	}
+	return nil
+}
+
+// readDeployed keeps its last result while the engine does not respond, so that one partition's outage stops no other's payments.
+func (r *RetiredFlows) readDeployed(ctx context.Context) (isChanged map[string]bool, _ error) {
+	last := r.deployed.Load()
+	if last != nil {
+		if r.Now().Sub(last.readAt) < deployedTTL || !r.refreshing.CompareAndSwap(false, true) {
+			return last.isChanged, nil
+		}
+		defer r.refreshing.Store(false)
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, refreshTimeout)
+		defer cancel()
+	}
+	latest, err := r.Latest(ctx, watchedFlows...)
+	if err != nil && last == nil {
+		return nil, err
+	}
+	isChanged = map[string]bool{}
+	for _, p := range latest {
+		isChanged[p.BpmnProcessId] = !IsBuiltIn(p)
+	}
+	if err != nil {
+		isChanged = last.isChanged
+	}
+	r.deployed.Store(&deployedFlows{isChanged, r.Now()})
+	return isChanged, nil
+}
+
+// storedModel is the choice that releases from data format 4 to 8 stored at a tenant's first payment.
+type storedModel struct {
+	Legs     bool `json:"legs"`
+	isStored bool
+}
+
+func (r *RetiredFlows) readModel(ctx context.Context, d FormerDefault) (model storedModel, _ error) {
+	key := sdk.OnceKey{Tenant: d.Tenant, API: "payment.model", Key: d.Scheme}
+	if known, isKnown := r.models.Load(key); isKnown {
+		return known.(storedModel), nil
+	}
+	view, err := r.Lookup(ctx, key)
+	if err != nil && !errors.Is(err, sdk.ErrNotFound) {
+		return model, err
+	}
+	if i := slices.IndexFunc(view.Journal, func(e sdk.JournalEntry) bool { return e.Name == "model" }); i >= 0 {
+		model.isStored = true
+		if err := json.Unmarshal(view.Journal[i].Variables, &model); err != nil {
+			return model, fmt.Errorf("the stored payment model of tenant %q: %w", d.Tenant, err)
+		}
+	}
+	r.models.Store(key, model)
+	return model, nil
+}
