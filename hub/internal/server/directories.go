@@ -28,7 +28,7 @@ func openDirectories(h *Host) (resolver.Set, error) {
 }
 
 func openDirectory(h *Host, tenantID string, c config.Directory) (d resolver.Directory, err error) {
-	d = resolver.Directory{Programs: map[string]resolver.Program{}, BeneficiaryTypes: c.BeneficiaryTypes, WritesFormat: h.Client.WritesFormat}
+	d = resolver.Directory{Programs: map[string]resolver.Program{}, BeneficiaryTypes: c.BeneficiaryTypes}
 	for _, p := range c.Programs {
 		if _, twice := d.Programs[p.ID]; twice {
 			return d, fmt.Errorf("the programme %q occurs twice", p.ID)

@@ -106,7 +106,7 @@ func serveBatches(h *Host, orders *v1.API) error {
 func newBatches(h *Host) *payroll.Service {
 	orders := h.intake
 	return payroll.New(payroll.Dependencies{
-		Engine: h.starter, Registers: h.starter, Orders: orders, Tenants: orders.Tenants, Rails: orders.Rails, Archive: orders.Archive,
+		Engine: h.starter, Orders: orders, Tenants: orders.Tenants, Rails: orders.Rails, Archive: orders.Archive,
 		Slots: payroll.NewSlots(), Now: time.Now, Log: orders.Log, KeyRetention: h.Engine.Idempotency.Retention,
 		GuardsPayrolls: slices.Contains(h.Operations.FourEyes, auth.CorrectPayroll),
 	})

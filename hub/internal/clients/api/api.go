@@ -21,6 +21,7 @@ import (
 // Engine is what the API needs of the engine; [sdk.Client] is one. CreateOnce and Lookup answer sdk.ErrNotSupported
 // on a plain Zeebe.
 type Engine interface {
+	batch.Engine
 	CreateOnce(ctx context.Context, once sdk.Once) (sdk.Instance, bool, error)
 	Create(ctx context.Context, processID string, variables any) (sdk.Instance, error)
 	Lookup(ctx context.Context, key sdk.OnceKey) (sdk.InstanceView, error)

@@ -74,8 +74,6 @@ func batchProblem(ctx context.Context, err error) *Problem {
 		return problem(http.StatusBadRequest, codeFormat, invalid.Error()).at("rows")
 	case errors.Is(err, batch.ErrNotRetryable), errors.Is(err, batch.ErrDraft):
 		return problem(http.StatusConflict, codeExists, err.Error())
-	case errors.Is(err, batch.ErrNeedsFormat):
-		return problem(http.StatusNotImplemented, codeNotThere, err.Error())
 	case errors.As(err, &busy):
 		p := problem(http.StatusServiceUnavailable, codeUnreachable, busy.Cause.Error()+"; repeat the request later")
 		p.retryAfter = busy.After

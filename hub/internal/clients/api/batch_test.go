@@ -243,7 +243,7 @@ func TestALargeFile(t *testing.T) {
 		file.WriteString(line(fmt.Sprint("r-", i)))
 	}
 	h := newHub(t)
-	if got := h.batch(file.String()); got.status != 202 || h.count() != 3+n/contract.BatchPart { // with the batch, its key and the claims
+	if got := h.batch(file.String()); got.status != 202 || h.count() != 4+n/contract.BatchPart { // with the batch, its key, payers and claims
 		t.Fatalf("%d %s, %d instances", got.status, got.text, h.count())
 	}
 	rows, order := h.kept()
@@ -294,7 +294,7 @@ func FuzzBatchFile(f *testing.F) {
 			}
 			return
 		}
-		if lines := strings.Count(file, "\n") + 1; h.count()-before > 4+lines/contract.BatchPart {
+		if lines := strings.Count(file, "\n") + 1; h.count()-before > 5+lines/contract.BatchPart {
 			t.Fatalf("%d lines became %d instances", lines, h.count()-before)
 		}
 		if again := h.batch(file, key); again.status != 202 || again.text != got.text {

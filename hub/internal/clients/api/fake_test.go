@@ -44,6 +44,7 @@ type instance struct {
 	variables map[string]json.RawMessage
 	state     enginepb.InstanceState
 	ended     int64
+	journal   []*enginepb.JournalEntry
 }
 
 // newEngine starts the services and a client for them.
@@ -117,7 +118,27 @@ func (e *engine) Lookup(_ context.Context, r *enginepb.LookupRequest) (*enginepb
 		return nil, status.Error(codes.NotFound, "no such instance")
 	}
 	text, _ := json.Marshal(i.variables)
-	return &enginepb.LookupResponse{ProcessInstanceKey: i.key, State: i.state, Variables: string(text), CreatedAt: 1, EndedAt: i.ended}, nil
+	return &enginepb.LookupResponse{
+		ProcessInstanceKey: i.key, State: i.state, Variables: string(text), CreatedAt: 1, EndedAt: i.ended, Journal: i.journal,
+	}, nil
+}
+
+func (e *engine) AppendJournal(_ context.Context, r *enginepb.AppendJournalRequest) (*enginepb.AppendJournalResponse, error) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	for _, i := range e.once {
+		if i.key != r.ProcessInstanceKey {
+			continue
+		}
+		for _, earlier := range i.journal {
+			if r.Unique && earlier.Name == r.Name {
+				return &enginepb.AppendJournalResponse{Variables: earlier.Variables}, nil
+			}
+		}
+		i.journal = append(i.journal, &enginepb.JournalEntry{Kind: "CLIENT", Name: r.Name, Variables: r.Variables})
+		return &enginepb.AppendJournalResponse{Variables: r.Variables, Appended: true}, nil
+	}
+	return nil, status.Error(codes.NotFound, "no such instance")
 }
 
 func (e *engine) Bind(_ context.Context, r *enginepb.BindRequest) (*enginepb.BindResponse, error) {

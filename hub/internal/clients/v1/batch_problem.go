@@ -39,7 +39,7 @@ func batchProblem(ctx context.Context, err error, separator string) error {
 		return rest.Errorf(rest.TooLarge, "%v", err)
 	case errors.As(err, new(*payroll.RepeatCheckError)):
 		return engineProblem(ctx, err, "")
-	case errors.As(err, new(*intake.UnsupportedError)), errors.Is(err, batch.ErrNeedsFormat):
+	case errors.As(err, new(*intake.UnsupportedError)):
 		return rest.Errorf(rest.NotSupported, "%v", err)
 	case errors.Is(err, sdk.ErrNotSupported):
 		return rest.Errorf(rest.NotSupported,

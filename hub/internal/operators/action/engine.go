@@ -5,22 +5,20 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/hub/internal/orders/batch"
 	"github.com/payhub/payhub/internal/platform/retry"
 )
 
 // Engine is what actions need of the engine. Errors are gRPC statuses, with NOT_FOUND for an unknown key.
 type Engine interface {
+	batch.Engine
 	Deploy(ctx context.Context, resources ...sdk.Resource) ([]sdk.Definition, error)
-	CreateOnce(ctx context.Context, once sdk.Once) (sdk.Instance, bool, error)
-	Lookup(ctx context.Context, key sdk.OnceKey) (sdk.InstanceView, error)
-	LookupInstance(ctx context.Context, processInstanceKey int64) (sdk.InstanceView, error)
 	PublishRemembered(ctx context.Context, m sdk.Message, memory time.Duration) (sdk.PublishOutcome, error)
 	Cancel(ctx context.Context, processInstanceKey int64) error
 	SetVariables(ctx context.Context, elementInstanceKey int64, variables any) error
 	MoveToken(ctx context.Context, processInstanceKey, elementInstanceKey int64, to string, variables any) error
 	UpdateJobRetries(ctx context.Context, jobKey int64, retries int32) error
 	ResolveIncident(ctx context.Context, incidentKey int64) error
-	AppendJournal(ctx context.Context, entry sdk.Append) (variables []byte, appended bool, err error)
 	// Claim tells exactly one caller that it has bound a key.
 	Claim(ctx context.Context, key sdk.OnceKey, processInstanceKey int64) (first bool, err error)
 	// Migrate moves an instance to a process definition. elements has the target element id for each source element id.

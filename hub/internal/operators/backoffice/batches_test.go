@@ -27,7 +27,7 @@ func (d *desk) wages() (id string) {
 		d.t.Fatal(err)
 	}
 	order := contract.BatchOrder{ID: batch.ID("greenbank", "wages"), CorrelationID: "wages", FileName: "wages.csv", Amounts: []money.Amount{total}, TakenAt: 5000}
-	if _, err := batch.Take(context.Background(), d.engine, "greenbank", order, &rows, nil); err != nil {
+	if _, err := batch.Submit(d.t.Context(), d.engine, batch.Submission{Tenant: "greenbank", Order: order, Rows: &rows}); err != nil {
 		d.t.Fatal(err)
 	}
 	order.Payments, order.File = rows.Count(), rows.Hash()

@@ -117,6 +117,24 @@ func (e *engine) Lookup(_ context.Context, key sdk.OnceKey) (sdk.InstanceView, e
 	return sdk.InstanceView{Instance: sdk.Instance{Key: a.key}, Variables: variables, Ended: a.ended, Completed: a.ended, CreatedAt: time.UnixMilli(1)}, err
 }
 
+// AppendJournal forgets the entries of the batches' registers, which have no key here. No other instance has a journal.
+func (*engine) AppendJournal(_ context.Context, entry sdk.Append) (variables []byte, appended bool, err error) {
+	if entry.Instance != 0 {
+		return nil, false, errNotMocked
+	}
+	return nil, true, nil
+}
+
+func (e *engine) AwaitJournal(ctx context.Context, key sdk.OnceKey, _ int, _ time.Duration) (sdk.InstanceView, error) {
+	return e.Lookup(ctx, key)
+}
+
+func (*engine) Bind(context.Context, sdk.OnceKey, int64) error { return nil }
+
+func (e *engine) PublishWithOutcome(ctx context.Context, m sdk.Message) (sdk.PublishOutcome, error) {
+	return e.PublishRemembered(ctx, m, 0)
+}
+
 func (e *engine) LookupInstance(_ context.Context, key int64) (sdk.InstanceView, error) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -217,10 +235,6 @@ func (e *engine) ResolveIncident(_ context.Context, key int64) error {
 }
 
 var errNotMocked = status.Error(codes.Unimplemented, "the test's engine lacks this call")
-
-func (e *engine) AppendJournal(context.Context, sdk.Append) ([]byte, bool, error) {
-	return nil, false, errNotMocked
-}
 
 func (e *engine) Claim(context.Context, sdk.OnceKey, int64) (bool, error) { return false, errNotMocked }
 

@@ -15,14 +15,6 @@ import (
 // entryAction, followed by the id of an action, names an entry in the register of a batch's approvals.
 const entryAction = "action "
 
-// approvalEngine keeps the register, and reaches the actions.
-type approvalEngine interface {
-	register.Engine
-	PublishWithOutcome(ctx context.Context, m sdk.Message) (sdk.PublishOutcome, error)
-}
-
-var _ approvalEngine = (*sdk.Client)(nil)
-
 func approvalsOf(engine register.Engine, tenant, id string) register.Register {
 	return register.Register{Engine: engine, Key: sdk.OnceKey{Tenant: tenant, API: apiApprovals, Key: id}}
 }
@@ -30,20 +22,16 @@ func approvalsOf(engine register.Engine, tenant, id string) register.Register {
 // RecordApproval records that an action waits for a second operator to approve a held batch. The batch's rejection refuses the action,
 // whichever of the two comes first. It is idempotent.
 func RecordApproval(ctx context.Context, engine Engine, tenant, id, actionID string) error {
-	full := adapt(engine)
-	err := approvalsOf(full.approvals, tenant, id).Append(ctx, sdk.Append{Name: entryAction + actionID, Unique: true})
-	if register.IsUnsupported(err) {
-		return nil
-	}
+	err := approvalsOf(engine, tenant, id).Append(ctx, sdk.Append{Name: entryAction + actionID, Unique: true})
 	if err != nil {
 		return err
 	}
-	return endApprovals(ctx, full, tenant, id)
+	return endApprovals(ctx, engine, tenant, id)
 }
 
 // endApprovals refuses the waiting approvals of a batch if it was rejected.
-func endApprovals(ctx context.Context, engine fullEngine, tenant, id string) error {
-	entries, err := approvalsOf(engine.approvals, tenant, id).Read(ctx)
+func endApprovals(ctx context.Context, engine Engine, tenant, id string) error {
+	entries, err := approvalsOf(engine, tenant, id).Read(ctx)
 	if err != nil || len(entries) == 0 {
 		return err
 	}
@@ -68,7 +56,7 @@ func endApprovals(ctx context.Context, engine fullEngine, tenant, id string) err
 			Name: contract.MessageOperatorApproval, CorrelationKey: actionID, Variables: contract.ApprovalMessage{Approval: refusal},
 			TimeToLive: time.Minute, // a new action may not have subscribed yet
 		}
-		if _, err := engine.approvals.PublishWithOutcome(ctx, message); err != nil {
+		if _, err := engine.PublishWithOutcome(ctx, message); err != nil {
 			return err
 		}
 	}

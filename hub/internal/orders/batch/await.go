@@ -8,13 +8,6 @@ import (
 	"github.com/payhub/payhub/internal/platform/retry"
 )
 
-// awaiter is an engine that responds as soon as an instance ends, or as soon as its journal has another length.
-type awaiter interface {
-	AwaitJournal(ctx context.Context, key sdk.OnceKey, length int, atMost time.Duration) (sdk.InstanceView, error)
-}
-
-var _ awaiter = (*sdk.Client)(nil)
-
 // promptEnd is how long a row waits at the engine before it starts to poll.
 const promptEnd = 500 * time.Millisecond
 
@@ -44,7 +37,7 @@ func (p payer) awaitPromptly(ctx context.Context, key sdk.OnceKey, expectsPendin
 		length = 1
 	}
 	for deadline := p.now().Add(promptEnd); ; {
-		view, err := p.engine.awaiter.AwaitJournal(ctx, key, length, deadline.Sub(p.now()))
+		view, err := p.engine.AwaitJournal(ctx, key, length, deadline.Sub(p.now()))
 		if err != nil {
 			return rowPayment{}, err
 		}

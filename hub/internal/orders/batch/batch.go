@@ -7,11 +7,11 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/google/uuid"
 
@@ -19,6 +19,7 @@ import (
 	"github.com/payhub/payhub/engine/enginepb"
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/records/register"
 	"github.com/payhub/payhub/internal/platform/transient"
 )
 
@@ -38,9 +39,11 @@ const (
 
 // Engine is what batches need of the engine; [sdk.Client] is one.
 type Engine interface {
-	CreateOnce(ctx context.Context, once sdk.Once) (sdk.Instance, bool, error)
-	Lookup(ctx context.Context, key sdk.OnceKey) (sdk.InstanceView, error)
+	register.Engine
 	LookupInstance(ctx context.Context, processInstanceKey int64) (sdk.InstanceView, error)
+	AwaitJournal(ctx context.Context, key sdk.OnceKey, length int, atMost time.Duration) (sdk.InstanceView, error)
+	Bind(ctx context.Context, key sdk.OnceKey, processInstanceKey int64) error
+	PublishWithOutcome(ctx context.Context, m sdk.Message) (sdk.PublishOutcome, error)
 }
 
 // ID is the id of the first batch with a key. It derives from the tenant and that key, so that a repeated request names the same one.
@@ -151,9 +154,7 @@ type Submission struct {
 	Unclaimed []string
 	// Notes are stored if the batch is held. They may be nil.
 	Notes *Notes
-	// FirstID is the [ID] of the key if the batch has another one, because the key was used before the retention.
-	FirstID string
-	// RepeatsExpired is the id of such an earlier batch with the same contents. Every row then counts as a duplicate.
+	// RepeatsExpired is the id of an expired batch with the same key and contents. Every row then counts as a duplicate.
 	RepeatsExpired string
 }
 
@@ -166,24 +167,18 @@ type Receipt struct {
 	DuplicateRows int
 }
 
-// Take is [Submit] for a batch that is never held.
-func Take(ctx context.Context, engine Engine, tenant string, order contract.BatchOrder, rows *Rows, hash []byte) (created bool, err error) {
-	receipt, err := Submit(ctx, engine, Submission{Tenant: tenant, Order: order, Rows: rows, Hash: hash})
-	return receipt.Created, err
-}
-
 // Submit stores the rows in the log and then starts or holds the batch, once. Nothing is paid before that, and an interrupted call
 // leaves only unused rows. It returns sdk.ErrKeyReused if the id was used with another hash, and may be repeated after any other error.
 func Submit(ctx context.Context, engine Engine, s Submission) (receipt Receipt, err error) {
 	s.Order.File, s.Order.Payments = s.Rows.Hash(), s.Rows.Count()
 	err = transient.Retry(ctx, func() (err error) {
-		receipt, err = submit(ctx, adapt(engine), s)
+		receipt, err = submit(ctx, engine, s)
 		return err
 	})
 	return receipt, err
 }
 
-func submit(ctx context.Context, engine fullEngine, s Submission) (r Receipt, err error) {
+func submit(ctx context.Context, engine Engine, s Submission) (r Receipt, err error) {
 	var before heldBatch
 	if r.Held, err = read(ctx, engine, heldKey(s.Tenant, s.Order.ID), &before); err != nil {
 		return r, err
@@ -196,12 +191,6 @@ func submit(ctx context.Context, engine fullEngine, s Submission) (r Receipt, er
 	}
 	r.DuplicateOf, r.DuplicateRows = before.Start.DuplicateOf, before.Start.DuplicateRows
 	if !known {
-		if err := checkFormat(ctx, engine, s.Order); err != nil {
-			return r, err
-		}
-		if err := fenceFirstID(ctx, engine, s); err != nil {
-			return r, err
-		}
 		if err := keep(ctx, engine, s.Tenant, s.Order, s.Rows); err != nil {
 			return r, err
 		}
@@ -233,19 +222,13 @@ func submit(ctx context.Context, engine fullEngine, s Submission) (r Receipt, er
 }
 
 // findDuplicates compares a new batch with those of the same and the previous UTC day.
-func findDuplicates(ctx context.Context, engine fullEngine, s Submission) (duplicates, error) {
+func findDuplicates(ctx context.Context, engine Engine, s Submission) (duplicates, error) {
 	same, err := findSameFile(ctx, engine, s.Tenant, s.Order, s.Rows)
 	if err != nil {
 		return duplicates{}, err
 	}
 	own := claim{Batch: s.Order.ID, File: s.Order.File, Payments: s.Order.Payments}
 	others, err := announceOrder(ctx, engine, s.Tenant, own, s.Order)
-	if errors.Is(err, errNoJournals) {
-		if same == "" {
-			return duplicates{}, nil
-		}
-		return duplicates{count: s.Order.Payments, first: repeats{batch: same}}, nil
-	}
 	if err != nil {
 		return duplicates{}, err
 	}
@@ -260,7 +243,7 @@ func begin(ctx context.Context, engine Engine, s start, hash []byte) (created bo
 		Constant:  []string{contract.VarBatch, contract.VarTenant},
 		Protected: []string{contract.VarProgress, contract.VarRequest, contract.VarResult},
 	}}
-	if s.DuplicateOf != "" || s.Cancelled { // an Engine of a user's own otherwise gets the exported type
+	if s.DuplicateOf != "" || s.Cancelled {
 		once.Variables = s
 	}
 	return createOnce(ctx, engine, once)

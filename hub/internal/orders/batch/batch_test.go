@@ -31,6 +31,7 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 // world is an engine in memory whose payments end as their rows say: the payee's id is the state, and stuck-STATE is a payment
 // that waits for a person at first.
 type world struct {
+	batch.Engine
 	mutex     sync.Mutex
 	started   map[sdk.OnceKey]sdk.Once
 	times     map[sdk.OnceKey]int // asked for
@@ -101,10 +102,24 @@ func (w *world) LookupInstance(context.Context, int64) (sdk.InstanceView, error)
 	return sdk.InstanceView{Ended: w.cancelled}, nil
 }
 
-// BatchPayment makes a payment whose variables are its row.
-func (w *world) BatchPayment(tenant string, order contract.BatchOrder, row contract.BatchRow) (sdk.Once, error) {
-	return sdk.Once{OnceKey: batch.PaymentKey(tenant, order.ID, row.Row), ProcessID: "local-transfer", Variables: row}, nil
+func (w *world) AwaitJournal(ctx context.Context, key sdk.OnceKey, _ int, _ time.Duration) (sdk.InstanceView, error) {
+	return w.Lookup(ctx, key)
 }
+
+// AppendJournal and Bind forget their arguments. They serve the search for duplicates, and a world has only one batch.
+func (*world) AppendJournal(context.Context, sdk.Append) (variables []byte, appended bool, err error) {
+	return nil, true, nil
+}
+
+func (*world) Bind(context.Context, sdk.OnceKey, int64) error { return nil }
+
+// StartRow starts a payment whose variables are its row.
+func (w *world) StartRow(ctx context.Context, tenant string, order contract.BatchOrder, row contract.BatchRow) error {
+	_, _, err := w.CreateOnce(ctx, sdk.Once{OnceKey: batch.PaymentKey(tenant, order.ID, row.Row), ProcessID: rowFlow, Variables: row})
+	return err
+}
+
+const rowFlow = "row"
 
 // of lists what was started of a flow.
 func (w *world) of(processID string) (found []sdk.Once) {
@@ -140,8 +155,9 @@ func (w *world) take(t *testing.T, states []string) contract.BatchStart {
 	}
 	order := contract.BatchOrder{ID: batch.ID("greenbank", "c-1"), CorrelationID: "c-1", CallbackURL: "https://hooks.example.com", Amounts: slices.Collect(maps.Values(sums))}
 	for n := range 2 { // a repeat changes nothing
-		if created, err := batch.Take(t.Context(), w, "greenbank", order, &rows, []byte("h")); err != nil || created != (n == 0) {
-			t.Fatal(created, err)
+		receipt, err := batch.Submit(t.Context(), w, batch.Submission{Tenant: "greenbank", Order: order, Rows: &rows, Hash: []byte("h")})
+		if err != nil || receipt.Created != (n == 0) {
+			t.Fatal(receipt, err)
 		}
 	}
 	start, ok := w.of(flows.Batch)[0].Variables.(contract.BatchStart)
@@ -205,7 +221,7 @@ func TestEveryRowIsPaidOnce(t *testing.T) {
 			step(t, gateway, &b, random.IntN(3) == 0)
 		}
 		end()
-		if n := len(w.of("local-transfer")); n != len(states) || w.most > 64 {
+		if n := len(w.of(rowFlow)); n != len(states) || w.most > 64 {
 			t.Errorf("seed %d: %d payments for %d rows, %d at the same time", seed, n, len(states), w.most)
 		}
 		if most := (len(states)+99)/100 + 1; steps > most {
@@ -272,18 +288,15 @@ func TestACancelledBatch(t *testing.T) {
 	w.started[kept.OnceKey] = kept
 	w.cancelled = true
 	w.mutex.Unlock()
-	late, err := w.BatchPayment("greenbank", b.Batch, contract.BatchRow{Row: 101, Payee: contract.Party{ID: "ABORTED"}, Amount: contract.Amount{Value: "1", Currency: "USD"}})
-	if err == nil {
-		_, _, err = w.CreateOnce(t.Context(), late) // the step that was under way had started one
-	}
-	if err != nil {
+	late := contract.BatchRow{Row: 101, Payee: contract.Party{ID: "ABORTED"}, Amount: contract.Amount{Value: "1", Currency: "USD"}}
+	if err := w.StartRow(t.Context(), "greenbank", b.Batch, late); err != nil { // the step that was under way had started one
 		t.Fatal(err)
 	}
 	text, _ := json.Marshal(contract.Request[contract.BatchStep]{Request: contract.BatchStep(b)})
 	if end := gateway.Await(t, gateway.Add(&gatewaypb.ActivatedJob{Type: contract.JobBatchPay, Variables: string(text), Retries: 50}), "completed", "waiting"); end.State == "completed" {
 		t.Errorf("%+v", end)
 	}
-	if n := len(w.of("local-transfer")); n >= 250 || n < 101 {
+	if n := len(w.of(rowFlow)); n >= 250 || n < 101 {
 		t.Errorf("%d payments", n)
 	}
 	s, err := batch.Find(t.Context(), w, nil, "greenbank", b.Batch.ID)
@@ -358,14 +371,14 @@ func TestAFileThatIsCutOff(t *testing.T) {
 		}
 		return nil
 	}
-	order := contract.BatchOrder{ID: "b-1"}
-	if _, err := batch.Take(t.Context(), w, "greenbank", order, &rows, nil); err == nil || len(w.of(flows.Batch)) != 0 {
+	file := batch.Submission{Tenant: "greenbank", Order: contract.BatchOrder{ID: "b-1"}, Rows: &rows}
+	if _, err := batch.Submit(t.Context(), w, file); err == nil || len(w.of(flows.Batch)) != 0 {
 		t.Fatalf("%v, %d batches", err, len(w.of(flows.Batch)))
 	}
 	w.failing = func() error { return nil }
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	if created, err := batch.Take(ctx, w, "greenbank", order, &rows, nil); err != nil || !created || len(w.of(flows.BatchPart)) != 10 {
-		t.Errorf("%t %v, %d parts", created, err, len(w.of(flows.BatchPart)))
+	if receipt, err := batch.Submit(ctx, w, file); err != nil || !receipt.Created || len(w.of(flows.BatchPart)) != 10 {
+		t.Errorf("%+v %v, %d parts", receipt, err, len(w.of(flows.BatchPart)))
 	}
 }

@@ -29,14 +29,9 @@ func (f *fingerprint) add(row contract.BatchRow) {
 	}
 }
 
-// binder is the part of [sdk.Client] that duplicate detection needs beyond Engine.
-type binder interface {
-	Bind(ctx context.Context, key sdk.OnceKey, processInstanceKey int64) error
-}
-
 // findSameFile returns the id of another batch with the same fingerprint from the same or the previous day (UTC), or "".
-// It finds the batches that have no claim: those on data format 1, and those of a node that is not yet upgraded.
-func findSameFile(ctx context.Context, engine fullEngine, tenant string, order contract.BatchOrder, rows *Rows) (string, error) {
+// It also finds a batch without a claim, such as one that an earlier release has stored.
+func findSameFile(ctx context.Context, engine Engine, tenant string, order contract.BatchOrder, rows *Rows) (string, error) {
 	key := func(day int64) sdk.OnceKey {
 		return sdk.OnceKey{Tenant: tenant, API: apiFingerprint, Key: fmt.Sprintf("%x/%d", rows.fingerprint, day)}
 	}
@@ -45,9 +40,7 @@ func findSameFile(ctx context.Context, engine fullEngine, tenant string, order c
 		return "", err
 	}
 	today := dayOf(order.TakenAt)
-	if err := engine.binder.Bind(ctx, key(today), first.Key); errors.Is(err, sdk.ErrNotSupported) {
-		return "", nil
-	} else if err != nil && !errors.Is(err, sdk.ErrKeyReused) {
+	if err := engine.Bind(ctx, key(today), first.Key); err != nil && !errors.Is(err, sdk.ErrKeyReused) {
 		return "", err
 	}
 	for _, day := range []int64{today, today - 1} {

@@ -97,16 +97,16 @@ func Decide(ctx context.Context, engine Engine, tenant, id string, decision Deci
 	}
 	_, err = store(ctx, engine, decisionKey(tenant, id), decision.hash(), record)
 	if err == nil && !decision.Approved {
-		return endApprovals(ctx, adapt(engine), tenant, id)
+		return endApprovals(ctx, engine, tenant, id)
 	}
 	if err != nil || !starts {
 		return err
 	}
-	return beginApproved(ctx, adapt(engine), held, decision)
+	return beginApproved(ctx, engine, held, decision)
 }
 
 // beginApproved compares the rows again, because other batches may have paid or failed some of them since the upload.
-func beginApproved(ctx context.Context, engine fullEngine, held heldBatch, decision Decision) error {
+func beginApproved(ctx context.Context, engine Engine, held heldBatch, decision Decision) error {
 	s := held.Start
 	decided, err := engine.Lookup(ctx, decisionKey(s.Tenant, s.Batch.ID))
 	if err != nil {
@@ -114,7 +114,7 @@ func beginApproved(ctx context.Context, engine fullEngine, held heldBatch, decis
 	}
 	own := claim{Batch: s.Batch.ID, File: s.Batch.File, Payments: s.Batch.Payments, Approved: true, Retry: s.Batch.Retry}
 	others, err := announce(ctx, engine, s.Tenant, own, daysOf(s.Batch, dayOf(decided.CreatedAt.UnixMilli()))...)
-	if err != nil && !errors.Is(err, errNoJournals) {
+	if err != nil {
 		return err
 	}
 	if decision.NewRowsOnly || s.Batch.Retry != nil {

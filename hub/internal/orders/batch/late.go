@@ -11,6 +11,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/records/register"
 	"github.com/payhub/payhub/internal/payment/journal"
 )
 
@@ -24,12 +25,12 @@ type rowName struct {
 }
 
 // RecordChange marks a payment in the journal of its batch, so that [Find] reads its status again. It does nothing for a payment that
-// is in no batch, or if the engine keeps no journals. It is idempotent.
-func RecordChange(ctx context.Context, engine journal.Engine, p contract.EndedPayment) error {
-	return markRow(ctx, engine, appenderOf(engine), p, entryChanged)
+// is in no batch. It is idempotent.
+func RecordChange(ctx context.Context, engine register.Engine, p contract.EndedPayment) error {
+	return markRow(ctx, engine, p, entryChanged)
 }
 
-func markRow(ctx context.Context, engine rowFinder, journals journalAppender, p contract.EndedPayment, mark string) error {
+func markRow(ctx context.Context, engine register.Engine, p contract.EndedPayment, mark string) error {
 	if p.Tenant == "" {
 		return nil // an incoming transfer
 	}
@@ -39,7 +40,7 @@ func markRow(ctx context.Context, engine rowFinder, journals journalAppender, p 
 		name := mark + strconv.Itoa(row.Number) + repetition(view)
 		view, err = engine.Lookup(ctx, sdk.OnceKey{Tenant: p.Tenant, API: apiBatch, Key: row.Batch})
 		if err == nil && len(view.Journal) > 0 {
-			_, _, err = journals.AppendJournal(ctx, sdk.Append{Instance: view.Key, Name: name, Unique: true})
+			_, _, err = engine.AppendJournal(ctx, sdk.Append{Instance: view.Key, Name: name, Unique: true})
 		}
 	}
 	if errors.Is(err, sdk.ErrNotFound) {
@@ -134,12 +135,4 @@ func (f *findings) move(p rowPayment, state contract.State) (err error) {
 		f.sums, err = plus(f.sums, contract.BatchSum{State: state, Payments: 1, Amount: p.amount})
 	}
 	return err
-}
-
-type rowFinder interface {
-	Lookup(ctx context.Context, key sdk.OnceKey) (sdk.InstanceView, error)
-}
-
-type journalAppender interface {
-	AppendJournal(ctx context.Context, entry sdk.Append) (variables []byte, appended bool, err error)
 }

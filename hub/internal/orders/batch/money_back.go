@@ -8,6 +8,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/records/refund"
+	"github.com/payhub/payhub/hub/internal/records/register"
 	"github.com/payhub/payhub/internal/payment"
 )
 
@@ -16,8 +17,8 @@ import (
 const entryRefunded = "refunded "
 
 // RecordRefund marks a payment in the journal of its batch, so that [Find] reads its refunds. It is like [RecordChange] otherwise.
-func RecordRefund(ctx context.Context, engine refund.Engine, p contract.EndedPayment) error {
-	return markRow(ctx, engine, appenderOf(engine), p, entryRefunded)
+func RecordRefund(ctx context.Context, engine register.Engine, p contract.EndedPayment) error {
+	return markRow(ctx, engine, p, entryRefunded)
 }
 
 // withMoneyBack adds what was returned and what was refunded of the payments that a batch's journal marks.

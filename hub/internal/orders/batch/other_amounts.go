@@ -48,7 +48,7 @@ func OtherAmounts(ctx context.Context, engine Engine, tenant, id string, rows []
 	if err != nil {
 		return nil, err
 	}
-	others, err := readRecent(ctx, adapt(engine), tenant, held.Start.Batch, now)
+	others, err := readRecent(ctx, engine, tenant, held.Start.Batch, now)
 	if err != nil {
 		return nil, err
 	}

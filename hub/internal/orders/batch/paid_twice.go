@@ -22,8 +22,7 @@ func PaidTwice(ctx context.Context, engine Engine, p contract.EndedPayment, now 
 		return nil, nil // an incoming transfer
 	}
 	key := sdk.OnceKey{Tenant: p.Tenant, API: apiPayment, Key: p.TransactionID}
-	full := adapt(engine)
-	row, found, err := findRepeat(ctx, full, key, now)
+	row, found, err := findRepeat(ctx, engine, key, now)
 	if errors.Is(err, sdk.ErrNotFound) { // it is no transfer, or its batch is past the retention
 		return nil, nil
 	}
@@ -31,7 +30,7 @@ func PaidTwice(ctx context.Context, engine Engine, p contract.EndedPayment, now 
 	if err != nil || other == "" {
 		return nil, err
 	}
-	if err := found.supersede(ctx, full, key); err != nil {
+	if err := found.supersede(ctx, engine, key); err != nil {
 		return nil, err
 	}
 	reason := fmt.Sprintf("row %d of the batch %s counts as paid again, and the batch %s has that row too: if both are paid, recover one",
@@ -40,7 +39,7 @@ func PaidTwice(ctx context.Context, engine Engine, p contract.EndedPayment, now 
 }
 
 // findRepeat returns the row of a payment that has succeeded late, and the rows of another batch that pay it.
-func findRepeat(ctx context.Context, engine fullEngine, key sdk.OnceKey, now time.Time) (row rowName, other repeats, err error) {
+func findRepeat(ctx context.Context, engine Engine, key sdk.OnceKey, now time.Time) (row rowName, other repeats, err error) {
 	view, err := engine.Lookup(ctx, key)
 	if err != nil || json.Unmarshal(view.Variables, &row) != nil || row.Number == 0 {
 		return row, other, err
@@ -83,7 +82,7 @@ func RepeatOf(ctx context.Context, engine Engine, tenant, paymentID string, now 
 	var later repeats
 	view, err := engine.Lookup(ctx, sdk.OnceKey{Tenant: tenant, API: apiPayment, Key: paymentID})
 	if err == nil && json.Unmarshal(view.Variables, &row) == nil && row.Number > 0 {
-		later, err = row.findLater(ctx, adapt(engine), tenant, now)
+		later, err = row.findLater(ctx, engine, tenant, now)
 	}
 	if errors.Is(err, sdk.ErrNotFound) {
 		return "", nil
@@ -92,7 +91,7 @@ func RepeatOf(ctx context.Context, engine Engine, tenant, paymentID string, now 
 }
 
 // findLater returns the rows of a retry or of a later file that pay the row.
-func (r rowName) findLater(ctx context.Context, engine fullEngine, tenant string, now time.Time) (repeats, error) {
+func (r rowName) findLater(ctx context.Context, engine Engine, tenant string, now time.Time) (repeats, error) {
 	if retry, err := r.findRetry(ctx, engine, tenant); retry.batch != "" || err != nil {
 		return retry, err
 	}
@@ -136,7 +135,7 @@ func (r rowName) findRetry(ctx context.Context, engine Engine, tenant string) (r
 }
 
 // findLaterFile returns the batch because of which a retry would skip the row.
-func (r rowName) findLaterFile(ctx context.Context, engine fullEngine, tenant string, now time.Time) (repeats, error) {
+func (r rowName) findLaterFile(ctx context.Context, engine Engine, tenant string, now time.Time) (repeats, error) {
 	var b start
 	if found, err := read(ctx, engine, batchKey(tenant, r.Batch), &b); err != nil || !found {
 		return repeats{}, err

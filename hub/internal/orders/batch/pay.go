@@ -37,13 +37,13 @@ const stepsAtOnce = 64
 // maxUnpaid bounds BatchProgress.Unpaid, which each step writes again.
 const maxUnpaid = 1000
 
-// Payments makes the payment of a row: what to start, under [PaymentKey]; [github.com/payhub/payhub/hub/internal/clients/api.API] does.
-type Payments interface {
-	BatchPayment(tenant string, order contract.BatchOrder, row contract.BatchRow) (sdk.Once, error)
+// Starter starts the payment of a row once, under [PaymentKey].
+type Starter interface {
+	StartRow(ctx context.Context, tenant string, order contract.BatchOrder, row contract.BatchRow) error
 }
 
 type payer struct {
-	engine  fullEngine
+	engine  Engine
 	starter Starter
 	windows *sync.Map // *window by tenant
 	now     func() time.Time
@@ -55,8 +55,8 @@ type (
 )
 
 // Handler serves contract.JobBatchPay. Whatever a step does, it does once, however often it comes.
-func Handler(engine Engine, payments Payments) sdk.Handler {
-	p := payer{engine: adapt(engine), starter: starterOf(engine, payments), windows: &sync.Map{}, now: time.Now}
+func Handler(engine Engine, starter Starter) sdk.Handler {
+	p := payer{engine: engine, starter: starter, windows: &sync.Map{}, now: time.Now}
 	handling := sdk.Handling[stepInput, stepAnswer]{Do: p.step, Calls: func(in stepInput) string { return "batches of " + in.Request.Tenant }}
 	return sdk.HandleWith(contract.JobBatchPay, handling, sdk.MaxJobs(stepsAtOnce), sdk.Lease(10*time.Second))
 }
@@ -87,12 +87,8 @@ func (p payer) advance(ctx context.Context, s contract.BatchStep, instance int64
 		next.Pause = seconds
 		return next, nil
 	}
-	raised, err := listsPending(ctx, p.engine)
-	if err != nil {
-		return next, err
-	}
-	found := findings{sums: slices.Clone(next.Sums), unpaid: slices.Clone(next.Unpaid), listsPending: raised || len(next.Pending) > 0}
-	err = each(ctx, paymentsAtOnce, len(next.Open), func(ctx context.Context, i int) error {
+	found := findings{sums: slices.Clone(next.Sums), unpaid: slices.Clone(next.Unpaid)}
+	err := each(ctx, paymentsAtOnce, len(next.Open), func(ctx context.Context, i int) error {
 		seen, err := p.lookAgain(ctx, s, next.Open[i])
 		return found.add(next.Open[i], seen, err)
 	})
@@ -281,15 +277,12 @@ func rowOf(key sdk.OnceKey, view sdk.InstanceView) (rowPayment, error) {
 
 // findings are what became of rows.
 type findings struct {
-	mutex  sync.Mutex
-	open   []int
-	unpaid []int
-	sums   []contract.BatchSum
-	ended  int
-
-	// pending stays empty unless listsPending is true.
-	pending      []int
-	listsPending bool
+	mutex   sync.Mutex
+	open    []int
+	pending []int
+	unpaid  []int
+	sums    []contract.BatchSum
+	ended   int
 }
 
 func (f *findings) add(row int, seen rowPayment, err error) error {
@@ -301,7 +294,7 @@ func (f *findings) add(row int, seen rowPayment, err error) error {
 	switch {
 	case seen.ended:
 		f.ended++
-	case seen.pending && f.listsPending:
+	case seen.pending:
 		f.pending = append(f.pending, row)
 		return nil
 	default:

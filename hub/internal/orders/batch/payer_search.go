@@ -6,9 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
-
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
@@ -21,8 +18,6 @@ import (
 const (
 	// apiPayerSearch is the namespace of the instances of batch-payers.
 	apiPayerSearch = "batch.payers"
-	// payerSearchFormat is the data format from which every node has that flow.
-	payerSearchFormat = 5
 	// maxPayerPause bounds the pause after a lookup without a response. That is a tenth of the batch's age.
 	maxPayerPause = 5 * time.Minute
 	// payersAtOnce is low, because these lookups do not share the queue of their account system.
@@ -31,12 +26,9 @@ const (
 
 // startPayerSearch has the payers of a file looked up now. A row may wait for its date, an approver or its turn, and an alias such as a
 // phone number may belong to another customer by then. It is idempotent.
-func startPayerSearch(ctx context.Context, engine fullEngine, tenant string, order contract.BatchOrder) error {
+func startPayerSearch(ctx context.Context, engine Engine, tenant string, order contract.BatchOrder) error {
 	if order.Retry != nil {
 		return nil
-	}
-	if raised, err := engine.formats.WritesFormat(ctx, payerSearchFormat); err != nil || !raised {
-		return err
 	}
 	_, err := createOnce(ctx, engine, sdk.Once{
 		OnceKey:   sdk.OnceKey{Tenant: tenant, API: apiPayerSearch, Key: order.ID + "/" + order.File},
@@ -44,19 +36,11 @@ func startPayerSearch(ctx context.Context, engine fullEngine, tenant string, ord
 		ProcessID: flows.BatchPayers,
 		Variables: map[string]any{contract.VarTenant: tenant, contract.VarBatch: order},
 	})
-	if status.Code(err) == codes.NotFound { // A program that uses this package may deploy only the flows of an earlier release.
-		return nil
-	}
 	return err
 }
 
-// PayerSearchHandler serves contract.JobBatchPayers. A job may be repeated, and the first account that is found for a payer stands.
-// knownPayers returns a tenant's check of that name.
-func PayerSearchHandler(client *sdk.Client, knownPayers func(tenant string) (bool, error), now func() time.Time) sdk.Handler {
-	return PartySearchHandler(client, knownPayers, nil, now)
-}
-
-// PartySearchHandler is [PayerSearchHandler] that also serves the jobs of [StartPayeeSearch].
+// PartySearchHandler serves contract.JobBatchPayers, also for [StartPayeeSearch]. A job may be repeated, and the first account that is
+// found for a payer stands. knownPayers returns a tenant's check of that name.
 func PartySearchHandler(
 	client *sdk.Client, knownPayers func(tenant string) (bool, error), payees PayeeSearch, now func() time.Time,
 ) sdk.Handler {
@@ -73,7 +57,7 @@ func PartySearchHandler(
 		},
 		Do: func(ctx context.Context, job sdk.Job[input]) sdk.Outcome[struct{}] {
 			var err error
-			if request := job.Variables.Request; job.Variables.FindsPayees && payees != nil {
+			if request := job.Variables.Request; job.Variables.FindsPayees {
 				err = payees(ctx, request.Tenant, request.Batch)
 			} else {
 				err = payerSearch{client, knownPayers, now, request}.run(ctx)

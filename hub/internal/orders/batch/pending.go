@@ -20,16 +20,9 @@ const (
 	samplesPerRound = 200
 	// maxSweep bounds the work that a failed step loses.
 	maxSweep = 5000
-	// pendingFormat is the first data format whose nodes all know [contract.BatchProgress.Pending].
-	pendingFormat = 5
 )
 
 func sampleSize(pending int) int { return min(pending, max(minSample, pending/samplesPerRound)) }
-
-// listsPending reports whether pending rows may leave the open ones. A node of an earlier release would forget them.
-func listsPending(ctx context.Context, engine fullEngine) (bool, error) {
-	return engine.formats.WritesFormat(ctx, pendingFormat)
-}
 
 // IsFed reports whether each row of a batch has ended or is pending, so that no further one will join a submission.
 func IsFed(ctx context.Context, engine Engine, tenant, id string) (bool, error) {

@@ -27,7 +27,7 @@ func Preview(ctx context.Context, engine Engine, tenant, id string, now time.Tim
 	if err != nil {
 		return nil, err
 	}
-	others, err := readRecent(ctx, adapt(engine), tenant, held.Start.Batch, now)
+	others, err := readRecent(ctx, engine, tenant, held.Start.Batch, now)
 	if err != nil {
 		return nil, err
 	}
@@ -35,8 +35,8 @@ func Preview(ctx context.Context, engine Engine, tenant, id string, now time.Tim
 }
 
 // readRecent returns the batches that may have the rows of an order, and appends no claim.
-func readRecent(ctx context.Context, engine fullEngine, tenant string, order contract.BatchOrder, now time.Time) (recentBatches, error) {
-	claims, err := readClaims(ctx, engine.registers, tenant, daysOf(order, dayOf(now.UnixMilli())))
+func readRecent(ctx context.Context, engine Engine, tenant string, order contract.BatchOrder, now time.Time) (recentBatches, error) {
+	claims, err := readClaims(ctx, engine, tenant, daysOf(order, dayOf(now.UnixMilli())))
 	if err != nil {
 		return nil, err
 	}

@@ -3,7 +3,6 @@ package batch
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"slices"
 	"strconv"
 	"time"
@@ -22,9 +21,6 @@ const (
 	// claimTTL is when a claim without a batch is known to be that of an interrupted upload.
 	claimTTL = 3 * uploadTimeout
 )
-
-// errNoJournals means that the engine cannot store claims, so that only whole files are compared.
-var errNoJournals = errors.New("the engine keeps no journals")
 
 // claim announces that a batch is being uploaded, or that it was approved.
 type claim struct {
@@ -51,7 +47,7 @@ type recentBatch struct {
 // recentBatches are in the order of their first claims.
 type recentBatches []*recentBatch
 
-// with adds batches that may have no claim, because an earlier release or data format has stored them. An id may be empty.
+// with adds batches that may have no claim, because an earlier release has stored them. An id may be empty.
 func (r recentBatches) with(ids ...string) recentBatches {
 	for _, id := range ids {
 		if id != "" && !slices.ContainsFunc(r, func(b *recentBatch) bool { return b.Batch == id }) {
@@ -76,7 +72,7 @@ func daysOf(order contract.BatchOrder, today int64) []int64 {
 }
 
 // announceOrder appends a claim on the day of the upload, and on the day for which the batch is scheduled.
-func announceOrder(ctx context.Context, engine fullEngine, tenant string, own claim, order contract.BatchOrder) (recentBatches, error) {
+func announceOrder(ctx context.Context, engine Engine, tenant string, own claim, order contract.BatchOrder) (recentBatches, error) {
 	taken := dayOf(order.TakenAt)
 	if due := dayOf(order.ExecuteAt); due > taken {
 		if _, err := announce(ctx, engine, tenant, own, due); err != nil {
@@ -93,15 +89,12 @@ func claimsOf(engine register.Engine, tenant string, day int64) register.Registe
 }
 
 // announce appends a claim on the first of some days. It returns the other batches of those days and of the adjacent ones.
-func announce(ctx context.Context, engine fullEngine, tenant string, own claim, days ...int64) (recentBatches, error) {
-	err := claimsOf(engine.registers, tenant, days[0]).Append(ctx, sdk.Append{Name: entryClaim, Variables: own})
-	if register.IsUnsupported(err) {
-		return nil, errNoJournals
-	}
+func announce(ctx context.Context, engine Engine, tenant string, own claim, days ...int64) (recentBatches, error) {
+	err := claimsOf(engine, tenant, days[0]).Append(ctx, sdk.Append{Name: entryClaim, Variables: own})
 	if err != nil {
 		return nil, err
 	}
-	claims, err := readClaims(ctx, engine.registers, tenant, days)
+	claims, err := readClaims(ctx, engine, tenant, days)
 	if err != nil {
 		return nil, err
 	}

@@ -35,22 +35,21 @@ func RecoverRecord(ctx context.Context, engine Engine, variables map[string]json
 	if err != nil {
 		return err
 	}
-	return recoverKey(ctx, adapt(engine), as.Tenant, held.Start.Batch)
+	return recoverKey(ctx, engine, as.Tenant, held.Start.Batch)
 }
 
 // recoverKey has the key of a batch name it again. The key of a retry is found through the batch that it retries.
-func recoverKey(ctx context.Context, engine fullEngine, tenant string, order contract.BatchOrder) error {
+func recoverKey(ctx context.Context, engine Engine, tenant string, order contract.BatchOrder) error {
 	if order.Retry != nil {
 		return nil
 	}
-	return batchkey.HistoryOf(engine.registers, tenant, ID(tenant, batchkey.Of(order))).Recover(ctx, batchkey.UseOf(order))
+	return batchkey.HistoryOf(engine, tenant, ID(tenant, batchkey.Of(order))).Recover(ctx, batchkey.UseOf(order))
 }
 
 // Recover starts a batch again that a restore has lost, and returns its instance. Its records and its payments must be back.
 // A cancelled batch starts no row, and the caller cancels its instance. Recover is idempotent.
 func Recover(ctx context.Context, engine Engine, tenant string, order contract.BatchOrder, cancelled bool) (sdk.InstanceView, bool, error) {
-	full := adapt(engine)
-	if err := recoverKey(ctx, full, tenant, order); err != nil {
+	if err := recoverKey(ctx, engine, tenant, order); err != nil {
 		return sdk.InstanceView{}, false, err
 	}
 	view, err := engine.Lookup(ctx, batchKey(tenant, order.ID))
@@ -61,11 +60,11 @@ func Recover(ctx context.Context, engine Engine, tenant string, order contract.B
 		return view, false, fmt.Errorf("read its rows: %w", err)
 	}
 	own := claim{Batch: order.ID, File: order.File, Payments: order.Payments, Approved: true}
-	_, err = announceOrder(ctx, full, tenant, own, order)
-	if err != nil && !errors.Is(err, errNoJournals) {
+	_, err = announceOrder(ctx, engine, tenant, own, order)
+	if err != nil {
 		return view, false, err
 	}
-	if err := startPayerSearch(ctx, full, tenant, order); err != nil {
+	if err := startPayerSearch(ctx, engine, tenant, order); err != nil {
 		return view, false, err
 	}
 	s := newStart(tenant, order)

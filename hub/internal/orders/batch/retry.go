@@ -71,22 +71,19 @@ func HoldRetry(ctx context.Context, engine Engine, r Retry, correct Corrector) (
 			return o.ID, created, nil
 		}
 		// If another request has taken the number, the next round reads which rows are left.
-		created, err = r.holdNext(ctx, adapt(engine), earlier, correct)
+		created, err = r.holdNext(ctx, engine, earlier, correct)
 		if err != nil {
 			return "", false, err
 		}
 	}
 }
 
-func (r Retry) holdNext(ctx context.Context, engine fullEngine, earlier retries, correct Corrector) (created bool, err error) {
+func (r Retry) holdNext(ctx context.Context, engine Engine, earlier retries, correct Corrector) (created bool, err error) {
 	original, failed, err := readFailed(ctx, engine, r.Tenant, r.Of, earlier)
 	if err != nil {
 		return false, err
 	}
 	order := r.orderAfter(original, earlier.nextID(r.Tenant, r.Of))
-	if err := checkFormat(ctx, engine, order); err != nil {
-		return false, err
-	}
 	if err := restored.Check(ctx, engine, time.UnixMilli(original.TakenAt)); err != nil { // a backup lacks the later retries
 		return false, err
 	}

@@ -46,7 +46,7 @@ type repeats struct {
 
 // supersede marks one of the rows for a payment that has succeeded late. It takes the last, which is the least likely to have been sent.
 // It is idempotent.
-func (r repeats) supersede(ctx context.Context, engine fullEngine, late sdk.OnceKey) error {
+func (r repeats) supersede(ctx context.Context, engine Engine, late sdk.OnceKey) error {
 	for _, row := range slices.Backward(r.rows) {
 		view, err := engine.Lookup(ctx, batchKey(late.Tenant, r.batch))
 		if errors.Is(err, sdk.ErrNotFound) { // its approval was interrupted, and compares the rows again when it is repeated
@@ -60,7 +60,7 @@ func (r repeats) supersede(ctx context.Context, engine fullEngine, late sdk.Once
 			return err
 		}
 		entry := sdk.Append{Instance: view.Key, Name: entrySuperseded + strconv.Itoa(row), Variables: supersession{late.Key}, Unique: true}
-		if _, appended, err := engine.appender.AppendJournal(ctx, entry); err != nil || appended {
+		if _, appended, err := engine.AppendJournal(ctx, entry); err != nil || appended {
 			return err
 		}
 	}

@@ -16,6 +16,7 @@ const railTime = 200 * time.Millisecond
 
 // slowRail is an engine whose rows each take railTime in one of a limited number of slots, as a place's gate grants them.
 type slowRail struct {
+	Engine
 	slots chan struct{}
 
 	mutex          sync.Mutex
@@ -40,6 +41,10 @@ func (*slowRail) Lookup(_ context.Context, key sdk.OnceKey) (sdk.InstanceView, e
 	return sdk.InstanceView{Variables: part}, err
 }
 
+func (r *slowRail) AwaitJournal(ctx context.Context, key sdk.OnceKey, _ int, _ time.Duration) (sdk.InstanceView, error) {
+	return r.Lookup(ctx, key)
+}
+
 func (r *slowRail) StartRow(context.Context, string, contract.BatchOrder, contract.BatchRow) error {
 	began := time.Now()
 	r.note(1, 0)
@@ -60,7 +65,7 @@ func (r *slowRail) note(change int, took time.Duration) {
 // rowsPerSecond pays some batches of 5,000 rows of one tenant at once.
 func (r *slowRail) rowsPerSecond(t *testing.T, batches ...string) int {
 	const rows = 5000
-	p, began := payer{engine: adapt(r), starter: r, windows: &sync.Map{}, now: time.Now}, time.Now()
+	p, began := payer{engine: r, starter: r, windows: &sync.Map{}, now: time.Now}, time.Now()
 	var paying sync.WaitGroup
 	for _, id := range batches {
 		paying.Go(func() {

@@ -49,10 +49,10 @@ func StopRows(ctx context.Context, engine Canceller, instance sdk.InstanceView) 
 	if err := cancelAll(ctx, engine, waiting...); err != nil {
 		return err
 	}
-	return cancelAtRails(ctx, adapt(engine), instance)
+	return cancelAtRails(ctx, engine, instance)
 }
 
-func cancelAtRails(ctx context.Context, engine fullEngine, instance sdk.InstanceView) error {
+func cancelAtRails(ctx context.Context, engine Engine, instance sdk.InstanceView) error {
 	var b start
 	if instance.ProcessID != flows.Batch || json.Unmarshal(instance.Variables, &b) != nil {
 		return nil
@@ -62,7 +62,7 @@ func cancelAtRails(ctx context.Context, engine fullEngine, instance sdk.Instance
 			return nil
 		}
 		signal := sdk.Append{Instance: row.view.Key, Name: payment.SignalCancellation, Variables: payment.Signal{}, Signal: true}
-		_, _, err := engine.appender.AppendJournal(ctx, signal)
+		_, _, err := engine.AppendJournal(ctx, signal)
 		return err
 	}
 	cancelEach := func(rows []rowPayment, err error) error {

@@ -11,12 +11,6 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 )
 
-// correlator is an Engine that delivers a message and keeps its receipt in one command, as *sdk.Client does.
-type correlator interface {
-	Correlate(ctx context.Context, m sdk.Message, r sdk.Receipt) (sdk.PublishOutcome, error)
-	LookupFirstMessage(ctx context.Context, name, correlationKey string) (sdk.InstanceView, error)
-}
-
 // correlateTimeout bounds how long a sender waits for the receiver's partition. The message gets an instance after that.
 const correlateTimeout = 2 * time.Second
 
@@ -25,8 +19,7 @@ const correlateTimeout = 2 * time.Second
 //
 // A failed call may have delivered the message. The instance then publishes it under the same id, and learns the receiver.
 func (b *Inbox) correlate(ctx context.Context, s start) (receipt int64, first bool, err error) {
-	engine, able := b.engine.(correlator)
-	if !able || s.Message.Key == "" {
+	if s.Message.Key == "" {
 		return 0, false, nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, correlateTimeout)
@@ -39,7 +32,7 @@ func (b *Inbox) correlate(ctx context.Context, s start) (receipt int64, first bo
 	w.s.Outcome, w.s.Next = contract.InboxCorrelated, contract.InboxEnd
 	m, entry := w.published(), w.journalEntry()
 	m.Variables = w.m.Variables
-	o, err := engine.Correlate(ctx, m, sdk.Receipt{
+	o, err := b.engine.Correlate(ctx, m, sdk.Receipt{
 		Variables: start{w.m, w.s}, Memory: memory, Indexed: w.m.ID != "", JournalName: entry.Name, JournalVariables: entry.Variables,
 	})
 	if err != nil || len(o.Instances) == 0 {
@@ -66,7 +59,7 @@ func mayHaveInstance(ctx context.Context, b *Inbox, s start) bool {
 // earlierReceipt returns the receipt of a message whose key belongs to the instance of another content. A receipt takes no key, so the
 // message may have been delivered before that instance began. It returns sdk.ErrKeyReused if there is no such receipt.
 func earlierReceipt(ctx context.Context, b *Inbox, s start) (int64, error) {
-	if _, able := b.engine.(correlator); !able || s.Message.Key == "" {
+	if s.Message.Key == "" {
 		return 0, sdk.ErrKeyReused
 	}
 	w := &work{Inbox: b, m: s.Message, s: s.Inbound}
@@ -142,10 +135,8 @@ func receiptHash(ctx context.Context, engine Engine, o sdk.PublishOutcome) (stri
 
 // firstResponse reads the first message that responded to the same request: its receipt, or else its instance.
 func (w *work) firstResponse(ctx context.Context) (sdk.InstanceView, error) {
-	if engine, able := w.engine.(correlator); able {
-		if first, err := engine.LookupFirstMessage(ctx, w.m.Name, w.key()); !errors.Is(err, sdk.ErrNotFound) {
-			return first, err
-		}
+	if first, err := w.engine.LookupFirstMessage(ctx, w.m.Name, w.key()); !errors.Is(err, sdk.ErrNotFound) {
+		return first, err
 	}
 	return w.engine.Lookup(ctx, w.question())
 }

@@ -19,6 +19,10 @@ type Engine interface {
 	Lookup(ctx context.Context, key sdk.OnceKey) (sdk.InstanceView, error)
 	LookupInstance(ctx context.Context, processInstanceKey int64) (sdk.InstanceView, error)
 	Bind(ctx context.Context, key sdk.OnceKey, processInstanceKey int64) error
+	BindShared(ctx context.Context, key sdk.OnceKey, processInstanceKey int64) ([]int64, error)
+	AppendJournal(ctx context.Context, entry sdk.Append) (variables []byte, appended bool, err error)
+	Correlate(ctx context.Context, m sdk.Message, r sdk.Receipt) (sdk.PublishOutcome, error)
+	LookupFirstMessage(ctx context.Context, name, correlationKey string) (sdk.InstanceView, error)
 	PublishRemembered(ctx context.Context, m sdk.Message, memory time.Duration) (sdk.PublishOutcome, error)
 	Withdraw(ctx context.Context, m sdk.Message) (sdk.PublishOutcome, error)
 }

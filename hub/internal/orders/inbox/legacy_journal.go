@@ -23,13 +23,12 @@ func (w *work) journalEntry() sdk.Append {
 
 // journal appends the message's entry.
 func (w *work) journal(ctx context.Context) error {
-	journals, ok := w.engine.(observer.Appender)
 	entry := w.journalEntry()
-	if !ok || entry.Name == "" {
+	if entry.Name == "" {
 		return nil
 	}
-	_, _, err := journals.AppendJournal(ctx, entry)
-	if errors.Is(err, sdk.ErrNotFound) || errors.Is(err, sdk.ErrNotSupported) { // the instance has no journal
+	_, _, err := w.engine.AppendJournal(ctx, entry)
+	if errors.Is(err, sdk.ErrNotFound) { // the instance has no journal
 		return nil
 	}
 	return err

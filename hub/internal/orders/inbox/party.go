@@ -8,11 +8,6 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 )
 
-// sharedBinder is an Engine that can bind one key to several instances, as *sdk.Client can.
-type sharedBinder interface {
-	BindShared(ctx context.Context, key sdk.OnceKey, processInstanceKey int64) ([]int64, error)
-}
-
 // aboutParty reports whether the message is a response to the lookup of a party or a currency provider. It does not name the request,
 // so the next such lookup would take it if it stayed buffered.
 func (w *work) aboutParty() bool {
@@ -22,11 +17,9 @@ func (w *work) aboutParty() bool {
 // offerBriefly gives a buffered party response contract.UnclaimedPartyTTL to be taken, and withdraws it then. New lookups of the party
 // wait for the end of this job before they send their request.
 func (w *work) offerBriefly(ctx context.Context) (settled bool, err error) {
-	if binder, able := w.engine.(sharedBinder); able {
-		key := sdk.OnceKey{Tenant: w.m.Tenant, API: contract.APIUnclaimed, Key: contract.UnclaimedPartyKey(w.key(), w.now())}
-		if _, err := binder.BindShared(ctx, key, w.self); err != nil {
-			return false, err
-		}
+	key := sdk.OnceKey{Tenant: w.m.Tenant, API: contract.APIUnclaimed, Key: contract.UnclaimedPartyKey(w.key(), w.now())}
+	if _, err := w.engine.BindShared(ctx, key, w.self); err != nil {
+		return false, err
 	}
 	repeat := w.published() // a duplicate, which tells who got the first
 	repeat.Variables = w.m.Variables

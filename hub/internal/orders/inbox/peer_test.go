@@ -50,8 +50,23 @@ func (f *fakeEngine) CreateOnce(_ context.Context, once sdk.Once) (sdk.Instance,
 	}
 	i := sdk.Instance{Key: int64(len(f.started) + 1)}
 	f.started = append(f.started, once)
-	f.known[once.OnceKey], f.body[once.OnceKey] = sdk.InstanceView{Instance: i}, string(once.BodyHash)
-	return i, true, nil
+	stored := once.Variables.(start)
+	stored.Inbound.Steps = []contract.InboxEvent{{What: "published"}} // Its first job ends at once.
+	variables, err := json.Marshal(stored)
+	f.known[once.OnceKey], f.body[once.OnceKey] = sdk.InstanceView{Instance: i, Variables: variables}, string(once.BodyHash)
+	return i, true, err
+}
+
+func (*fakeEngine) Correlate(context.Context, sdk.Message, sdk.Receipt) (sdk.PublishOutcome, error) {
+	return sdk.PublishOutcome{Outcome: sdk.NotCorrelated}, nil
+}
+
+func (*fakeEngine) LookupFirstMessage(context.Context, string, string) (sdk.InstanceView, error) {
+	return sdk.InstanceView{}, sdk.ErrNotFound
+}
+
+func (*fakeEngine) Withdraw(context.Context, sdk.Message) (sdk.PublishOutcome, error) {
+	return sdk.PublishOutcome{Outcome: sdk.NotCorrelated}, nil
 }
 
 func (f *fakeEngine) PublishRemembered(context.Context, sdk.Message, time.Duration) (sdk.PublishOutcome, error) {

@@ -22,15 +22,6 @@ const (
 	FieldResolvedBankCode    Field = "the directory's bank code"
 )
 
-// CheckDirectory returns an error unless what a directory resolves can be stored.
-func CheckDirectory(ctx context.Context, d directory.Directory) error {
-	err := d.CheckFormat(ctx)
-	if errors.Is(err, directory.ErrNeedsFormat) {
-		return &UnsupportedError{Reason: err.Error()}
-	}
-	return err
-}
-
 // AuthorizeScope returns a [*ForbiddenError] unless a caller may use a scope. accounts are as in [Envelope]. The scope selects the
 // register that the directory reads, and the caller learns who is enrolled there, even if nothing is paid.
 func (s *Service) AuthorizeScope(scope directory.Scope, accounts []string) error {
@@ -85,9 +76,6 @@ func (s *Service) resolved(ctx context.Context, o Order) (Order, error) {
 		o.Payer.Type, o.Payer.ID = payer.Type, payer.ID
 	}
 	if err := o.admissible(s.Now()); err != nil || names == (contract.ResolvedFrom{}) {
-		return o, err
-	}
-	if err := CheckDirectory(ctx, d); err != nil {
 		return o, err
 	}
 	// Payment Hub EE's workers read the parties from channelRequest, so that variable is written from the order.

@@ -20,8 +20,6 @@ type resolution struct {
 	payees    map[directory.Name]directory.Payee
 	// listing is set during the first reading of a file, which only lists its beneficiaries.
 	listing *nameList
-	// needsFormat is the error of a cluster that cannot store a resolved row yet.
-	needsFormat error
 }
 
 type nameList struct {
@@ -43,13 +41,6 @@ func (s *Service) hasBeneficiaries(tenantID string, order contract.BatchOrder) b
 // resolve looks up all beneficiaries of a file. It has a slot only while it reads the file, so a slow adapter delays no other tenant.
 func (s *Service) resolve(ctx context.Context, owner tenant.Tenant, order contract.BatchOrder, file File) (resolution, error) {
 	r := resolution{directory: s.Directories()[owner.ID], program: order.Program}
-	if r.payer().ID == "" && !s.hasBeneficiaries(owner.ID, order) {
-		return r, nil
-	}
-	r.needsFormat = intake.CheckDirectory(ctx, r.directory)
-	if r.needsFormat != nil && !isRejection(r.needsFormat) {
-		return r, r.needsFormat
-	}
 	if !s.hasBeneficiaries(owner.ID, order) {
 		return r, nil
 	}
@@ -97,7 +88,6 @@ func (l *rowList) resolveRow(v *violations, names *rowFields, f *rowFields) (_ *
 	r := l.resolution
 	if payer := r.payer(); f.Payer == "" && payer.ID != "" {
 		f.PayerType, f.Payer, from.Program = payer.Type, payer.ID, r.program
-		l.resolves = true
 	}
 	if f.Payer == "" && r.lacksPayer() {
 		v.add(intake.Missing, names.Payer, directory.NoPayer, r.program)
@@ -125,7 +115,7 @@ func (l *rowList) resolveRow(v *violations, names *rowFields, f *rowFields) (_ *
 		v.add(intake.Malformed, names.BankCode, differs)
 	}
 	f.PayeeType, f.Payee, f.PayeeFSP, f.BankCode = payee.Type, payee.ID, payee.Institution, payee.BankCode
-	f.PayeeName, from.Beneficiary, l.resolves = cmp.Or(f.PayeeName, intake.OneLine(payee.Name)), name.Party(), true
+	f.PayeeName, from.Beneficiary = cmp.Or(f.PayeeName, intake.OneLine(payee.Name)), name.Party()
 	shown := *names
 	shown.PayeeType, shown.Payee = string(intake.FieldResolvedType), string(intake.FieldResolvedID)
 	shown.PayeeFSP, shown.BankCode = string(intake.FieldResolvedInstitution), string(intake.FieldResolvedBankCode)

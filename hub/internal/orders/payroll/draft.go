@@ -85,7 +85,7 @@ func (s *Service) fileOf(ctx context.Context, upload Upload) (file File, err err
 }
 
 func (s *Service) layouts(tenantID string) Layouts {
-	return Layouts{Engine: s.deps.Registers, Tenant: tenantID}
+	return Layouts{Engine: s.deps.Engine, Tenant: tenantID}
 }
 
 // ownSheet finds the headings of a file, and gives a layout without columns those of the last upload. A payer, a currency and a rail are

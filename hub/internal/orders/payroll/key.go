@@ -11,15 +11,13 @@ import (
 	"github.com/payhub/payhub/hub/internal/orders/batch"
 	"github.com/payhub/payhub/hub/internal/records/archive"
 	"github.com/payhub/payhub/hub/internal/records/batchkey"
-	"github.com/payhub/payhub/hub/internal/records/register"
 	"github.com/payhub/payhub/internal/platform/transient"
 )
 
 // batchKey is the idempotency key of a batch. As that of a payment, it names the next id once its batch has left the engine.
 type batchKey struct {
-	Engine    batch.Engine
-	Registers register.Engine
-	Archive   *archive.Archive
+	Engine  batch.Engine
+	Archive *archive.Archive
 	// Retention is the engine's. If it is zero, a key always names its first id.
 	Retention       time.Duration
 	Tenant, FirstID string
@@ -28,13 +26,13 @@ type batchKey struct {
 // keyOf returns the key of an order, which has the key's first id until it is stored.
 func (s *Service) keyOf(tenantID string, order contract.BatchOrder) batchKey {
 	return batchKey{
-		Engine: s.deps.Engine, Registers: s.deps.Registers, Archive: s.deps.Archive, Retention: s.deps.KeyRetention,
+		Engine: s.deps.Engine, Archive: s.deps.Archive, Retention: s.deps.KeyRetention,
 		Tenant: tenantID, FirstID: order.ID,
 	}
 }
 
 func (k batchKey) history() batchkey.History {
-	return batchkey.HistoryOf(k.Registers, k.Tenant, k.FirstID)
+	return batchkey.HistoryOf(k.Engine, k.Tenant, k.FirstID)
 }
 
 // Submitted is [batch.Submitted] for the batch that the key names now.
@@ -46,7 +44,7 @@ func (k batchKey) Submitted(ctx context.Context) (contract.BatchOrder, batch.Rec
 	return k.submitted(ctx, uses)
 }
 
-// submitted also tries the first id, under which an earlier release stores every batch without recording a use.
+// submitted also tries the first id, under which an earlier release stored every batch without recording a use.
 func (k batchKey) submitted(ctx context.Context, uses []batchkey.Use) (contract.BatchOrder, batch.Receipt, error) {
 	if last := lastUse(uses); last.ID != "" && last.ID != k.FirstID {
 		order, receipt, err := batch.Submitted(ctx, k.Engine, k.Tenant, last.ID)
@@ -94,10 +92,17 @@ func (k batchKey) assign(ctx context.Context, s *batch.Submission) error {
 			s.RepeatsExpired = earlier.ID
 		}
 	}
-	if own.ID != k.FirstID {
-		s.FirstID = k.FirstID
-	}
 	return nil
+}
+
+// adoptArchivedUse begins the history of a key with the batch of an earlier release, which only the operations store remembers.
+// An outage of the store must not stop payments, so the key then counts as new.
+func (k batchKey) adoptArchivedUse(ctx context.Context) ([]batchkey.Use, error) {
+	use, err := k.Archive.TryBatchUse(ctx, k.FirstID)
+	if err != nil || use.ID == "" {
+		return nil, ctx.Err()
+	}
+	return k.history().Append(ctx, nil, use)
 }
 
 // idAfter returns the id that follows a use whose batch the engine lacks. Within the retention, that batch is being uploaded or was

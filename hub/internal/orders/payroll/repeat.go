@@ -17,9 +17,7 @@ func isRejection(err error) bool {
 	switch {
 	case errors.As(err, new(*RowsError)), errors.As(err, new(*RequestError)), errors.As(err, new(*intake.UnsupportedError)):
 		return true
-	case errors.As(err, new(*ForbiddenError)):
-		return true
-	case errors.Is(err, sdk.ErrKeyReused), errors.Is(err, sdk.ErrNotSupported), errors.Is(err, batch.ErrNeedsFormat):
+	case errors.As(err, new(*ForbiddenError)), errors.Is(err, sdk.ErrKeyReused):
 		return true
 	}
 	return false
@@ -35,7 +33,7 @@ func (s *Service) repeatOr(ctx context.Context, r Request, rejection error) (Acc
 		err = cmp.Or(s.deps.Orders.CheckRecovered(ctx), err)
 	}
 	switch {
-	case errors.Is(err, sdk.ErrNotFound), errors.Is(err, sdk.ErrNotSupported):
+	case errors.Is(err, sdk.ErrNotFound):
 		return Accepted{}, rejection
 	case err != nil:
 		return Accepted{}, &RepeatCheckError{Cause: err}

@@ -65,10 +65,8 @@ type rowList struct {
 	required rowCheck
 	stored   storedRows
 	// skipZero leaves out the rows whose amount is zero.
-	skipZero bool
-	// resolves is true once a row has got a party from resolution.
+	skipZero   bool
 	resolution resolution
-	resolves   bool
 	// accounts are as in [Request]. forbidden is the first row whose payer is not among them.
 	accounts  []string
 	forbidden *ForbiddenError
@@ -286,8 +284,6 @@ func (l *rowList) err() error {
 		return &RequestError{Fault: intake.Missing, Field: "data", Reason: "the file has no payments"}
 	case l.rows.Count() > maxRows:
 		return ErrTooManyRows
-	case l.resolves:
-		return l.resolution.needsFormat
 	}
 	return nil
 }

@@ -18,14 +18,11 @@ import (
 	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/internal/records/archive"
 	"github.com/payhub/payhub/hub/internal/records/batchkey"
-	"github.com/payhub/payhub/hub/internal/records/register"
 )
 
 // Dependencies are what a [Service] needs.
 type Dependencies struct {
 	Engine batch.Engine
-	// Registers keeps the histories of idempotency keys, and the layouts of sheets.
-	Registers register.Engine
 	// Orders has the rails' requirements, and knows whether a restore awaits its recovery.
 	Orders  *intake.Service
 	Tenants *tenant.Directory

@@ -14,7 +14,6 @@ import (
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/orders/batch"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
-	"github.com/payhub/payhub/hub/internal/records/register"
 )
 
 // failingEngine fails every lookup, and panics at any other call, so a test also fails if a row is stored.
@@ -38,7 +37,7 @@ func serviceWith(t *testing.T, lookupErr error) (*Service, tenant.Tenant) {
 	owner, _ := tenants.Get("greenbank")
 	engine := failingEngine{err: lookupErr}
 	return New(Dependencies{
-		Engine: engine, Registers: register.Adapt(engine), Orders: &intake.Service{}, Tenants: tenants, Slots: NewSlots(),
+		Engine: engine, Orders: &intake.Service{}, Tenants: tenants, Slots: NewSlots(),
 		Now: func() time.Time { return time.Unix(1_800_000_000, 0) }, Log: slog.New(slog.DiscardHandler),
 	}), owner
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/internal/records/archive"
 	"github.com/payhub/payhub/hub/internal/records/refund"
+	"github.com/payhub/payhub/hub/internal/records/register"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
 )
@@ -32,6 +33,7 @@ const scenarioRefund = "REFUND"
 
 // Engine is what the handlers need of the engine; [sdk.Client] is one.
 type Engine interface {
+	register.Engine
 	CreateOnce(ctx context.Context, once sdk.Once) (sdk.Instance, bool, error)
 	Lookup(ctx context.Context, key sdk.OnceKey) (sdk.InstanceView, error)
 }

@@ -7,7 +7,6 @@ package apikeys
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -119,9 +118,6 @@ func (s Store) Apply(ctx context.Context, a contract.OperatorAction, at time.Tim
 func (s Store) Read(ctx context.Context) (Set, error) {
 	year := s.Now().UTC().Year()
 	earlier, err := s.registerOf(year - 1).Read(ctx)
-	if errors.Is(err, sdk.ErrNotSupported) {
-		return Set{}, nil
-	}
 	if err != nil {
 		return Set{}, err
 	}

@@ -40,10 +40,6 @@ func Preferred(h http.Header) time.Duration {
 // Engine reads instances; *sdk.Client is one.
 type Engine interface {
 	Await(ctx context.Context, key sdk.OnceKey, atMost time.Duration) (sdk.InstanceView, error)
-}
-
-// journalWaiter is an [Engine] that can also wait for a journal's next entry.
-type journalWaiter interface {
 	AwaitJournal(ctx context.Context, key sdk.OnceKey, length int, atMost time.Duration) (sdk.InstanceView, error)
 }
 
@@ -52,10 +48,6 @@ const firstWait = 50 * time.Millisecond
 
 // Instance reads an instance once it has ended or its payment needs the caller, and otherwise after a wait.
 func Instance(ctx context.Context, engine Engine, key sdk.OnceKey, wait time.Duration) (sdk.InstanceView, error) {
-	journals, able := engine.(journalWaiter)
-	if !able {
-		return engine.Await(ctx, key, wait)
-	}
 	deadline := time.Now().Add(wait)
 	view, err := engine.Await(ctx, key, min(firstWait, wait))
 	for err == nil && !view.Ended && time.Until(deadline) >= time.Millisecond {
@@ -66,7 +58,7 @@ func Instance(ctx context.Context, engine Engine, key sdk.OnceKey, wait time.Dur
 		if public.Of(journal.WithLegs(view), public.Auditor()).NextAction != nil {
 			break
 		}
-		view, err = journals.AwaitJournal(ctx, key, len(view.Journal), time.Until(deadline))
+		view, err = engine.AwaitJournal(ctx, key, len(view.Journal), time.Until(deadline))
 	}
 	return view, err
 }

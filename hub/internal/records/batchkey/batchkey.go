@@ -46,7 +46,7 @@ func (u Use) HasContentsOf(other Use) bool {
 	return u.File == other.File || u.Checksum != "" && u.Checksum == other.Checksum
 }
 
-// History has the uses of one key. It stays empty on an engine without registers.
+// History has the uses of one key.
 type History struct{ register register.Register }
 
 // HistoryOf returns the history of the key whose first batch has an id.
@@ -73,9 +73,6 @@ func (h History) Read(ctx context.Context) (uses []Use, err error) {
 // Append adds a use after those that the caller has read, unless another request has added one first. It returns the uses after that.
 func (h History) Append(ctx context.Context, read []Use, use Use) ([]Use, error) {
 	err := h.register.Append(ctx, register.Pin(), sdk.Append{Name: entryUse + strconv.Itoa(len(read)), Variables: use, Unique: true})
-	if register.IsUnsupported(err) {
-		return append(read, use), nil
-	}
 	if err != nil {
 		return nil, err
 	}

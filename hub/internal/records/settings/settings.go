@@ -89,10 +89,10 @@ func (l Log) register(key string) register.Register {
 	return register.Register{Engine: l.Engine, Key: sdk.OnceKey{Tenant: "operations", API: "settings", Key: key}}
 }
 
-// History reads all versions. An engine other than payhub's has none.
+// History reads all versions.
 func (l Log) History(ctx context.Context) (History, error) {
 	entries, err := l.register(historyKey).Read(ctx)
-	if err != nil && !errors.Is(err, sdk.ErrNotSupported) {
+	if err != nil {
 		return nil, err
 	}
 	history := History{}

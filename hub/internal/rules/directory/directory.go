@@ -3,7 +3,6 @@
 package directory
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -20,8 +19,6 @@ type Directory struct {
 	BeneficiaryTypes []string
 	// Adapter is required if there are such types, here or in a programme.
 	Adapter *Adapter
-	// WritesFormat reports whether the cluster's data format is at least the given one.
-	WritesFormat func(ctx context.Context, format int) (bool, error)
 }
 
 // Program is a programme of a tenant.
@@ -84,21 +81,6 @@ func (d Directory) BeneficiaryType(program, payeeType string) (declared string, 
 		}
 	}
 	return "", false
-}
-
-// format is the first data format whose terms and rows keep the caller's names.
-const format = 6
-
-// ErrNeedsFormat means that the cluster may still have a node that would lose the caller's names.
-var ErrNeedsFormat = errors.New("a directory needs data format 6: run payhub cluster raise-format")
-
-// CheckFormat must succeed before anything that the directory has resolved is stored.
-func (d Directory) CheckFormat(ctx context.Context) error {
-	raised, err := d.WritesFormat(ctx, format)
-	if err == nil && !raised {
-		return ErrNeedsFormat
-	}
-	return err
 }
 
 // Validate returns an error if a type is declared that nothing resolves, or an adapter that gets no type.
