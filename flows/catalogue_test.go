@@ -58,7 +58,7 @@ func TestCalledFlowsComeFirst(t *testing.T) {
 // Both ways: a flow uses nothing that is not in the vocabulary, and the vocabulary names nothing that no flow uses.
 func TestVocabulary(t *testing.T) {
 	jobs, messages, variables := map[string]bool{}, map[string]bool{}, map[string]bool{}
-	for _, m := range models(t) {
+	for _, m := range withRetired(t) {
 		for _, n := range m.all("taskDefinition") {
 			jobs[n.attrs["type"]] = true
 		}
@@ -129,7 +129,7 @@ func TestPayloadsHaveTheirFields(t *testing.T) {
 	maps.Copy(requests, mobileRequests())
 	maps.Copy(requests, mojaloopRequests())
 	maps.Copy(variables, mojaloopVariables())
-	for _, m := range models(t) {
+	for _, m := range withRetired(t) {
 		types := map[string]string{}
 		for _, n := range m.all("taskDefinition") {
 			types[n.owner] = n.attrs["type"]

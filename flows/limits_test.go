@@ -1,10 +1,9 @@
 package flows_test
 
 import (
-	"os"
-	"path/filepath"
 	"reflect"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -20,21 +19,12 @@ func TestLimitsReachTheFlowsThatAreCalled(t *testing.T) {
 		}
 	}
 	var (
-		process = regexp.MustCompile(`<bpmn:process id="([^"]+)"`)
 		call    = regexp.MustCompile(`(?s)processId="([^"]+)" propagateAllParentVariables="false".*?</bpmn:callActivity>`)
 		notRead = regexp.MustCompile(`(?s)<bpmn:documentation>.*?</bpmn:documentation>|target="\w+"`)
 	)
-	files, err := filepath.Glob("*/*.bpmn")
-	if err != nil {
-		t.Fatal(err)
-	}
 	models := map[string]string{}
-	for _, file := range files {
-		text, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
-		models[string(process.FindSubmatch(text)[1])] = string(text)
+	for _, m := range slices.Concat(withRetired(t), allModels(t)) {
+		models[m.flow.ProcessID] = m.text
 	}
 	needed := 0
 	for caller, model := range models {

@@ -2,17 +2,20 @@ package flows_test
 
 import (
 	"encoding/xml"
+	"io/fs"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/payhub/payhub/flows"
+	"github.com/payhub/payhub/internal/testkit/retiredflows"
 )
 
 // model is as much of a BPMN file as the tests look at.
 type model struct {
 	flow  flows.Flow
+	text  string
 	nodes []node
 }
 
@@ -26,10 +29,10 @@ type node struct {
 	text   string
 }
 
-func read(t *testing.T, f flows.Flow) model {
+func read(t *testing.T, f flows.Flow, content []byte) model {
 	t.Helper()
-	m := model{flow: f}
-	d := xml.NewDecoder(strings.NewReader(string(f.BPMN())))
+	m := model{flow: f, text: string(content)}
+	d := xml.NewDecoder(strings.NewReader(m.text))
 	var path []int
 	for {
 		token, err := d.Token()
@@ -72,7 +75,23 @@ func read(t *testing.T, f flows.Flow) model {
 func models(t *testing.T) []model {
 	var out []model
 	for _, f := range flows.Catalogue() {
-		out = append(out, read(t, f))
+		out = append(out, read(t, f, f.BPMN()))
+	}
+	return out
+}
+
+// withRetired adds the flows without legs that earlier releases deployed. Stored payments still run on them, so the contract and the
+// flows that they call must keep fitting them.
+func withRetired(t *testing.T) []model {
+	t.Helper()
+	files, err := fs.Glob(retiredflows.Files(), "*.bpmn")
+	if err != nil {
+		t.Fatal(err)
+	}
+	out := models(t)
+	for _, file := range files {
+		id := strings.TrimSuffix(file, ".bpmn")
+		out = append(out, read(t, flows.Flow{ProcessID: id, File: file}, retiredflows.BPMN(id)))
 	}
 	return out
 }
@@ -81,7 +100,7 @@ func models(t *testing.T) []model {
 func allModels(t *testing.T) []model {
 	out := models(t)
 	for _, f := range flows.WithLegs() {
-		out = append(out, read(t, f))
+		out = append(out, read(t, f, f.BPMN()))
 	}
 	return out
 }

@@ -16,9 +16,9 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 
 	"github.com/payhub/payhub/engine/gatewaypb"
-	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/testkit/flowstest"
+	"github.com/payhub/payhub/internal/testkit/retiredflows"
 )
 
 // oracle is a real Zeebe whose clock moves when told to and whose records can be read.
@@ -51,8 +51,8 @@ func runOnOracle(t *testing.T, addresses string) (runs []run) {
 	defer conn.Close()
 	o := &oracle{TB: t, gateway: gatewaypb.NewGatewayClient(conn), control: "http://" + control}
 	request := &gatewaypb.DeployResourceRequest{}
-	for _, f := range flows.Catalogue() {
-		request.Resources = append(request.Resources, &gatewaypb.Resource{Name: f.File, Content: f.BPMN()})
+	for _, m := range withRetired(t) {
+		request.Resources = append(request.Resources, &gatewaypb.Resource{Name: m.flow.File, Content: []byte(m.text)})
 	}
 	if _, err := o.gateway.DeployResource(t.Context(), request); err != nil {
 		t.Fatalf("Zeebe refuses the flows: %v", err)
@@ -70,7 +70,7 @@ func runOnOracle(t *testing.T, addresses string) (runs []run) {
 func (o *oracle) play(s flowstest.Scenario) run {
 	o.records() // those of before
 	created, err := o.gateway.CreateProcessInstance(o.Context(), &gatewaypb.CreateProcessInstanceRequest{
-		BpmnProcessId: flows.LocalTransfer, Version: -1, Variables: o.json(contract.Start{
+		BpmnProcessId: retiredflows.LocalTransfer, Version: -1, Variables: o.json(contract.Start{
 			TransactionID: "t-1", Tenant: "greenbank", PayeeTenant: "bluebank",
 			Payer:  contract.Party{Type: "MSISDN", ID: "27710101999"},
 			Payee:  contract.Party{Type: "MSISDN", ID: "27713803912"},

@@ -41,28 +41,25 @@ Generated from the models in ` + "`flows/mojaloop`" + `. See [Mojaloop flows](mo
 The console's page *Flows* draws those that a hub has deployed.
 `
 
-const legacyPageHead = `# Diagrams of the flows without legs
+const withoutLegsPageHead = `# Supporting flows for flows without legs
 
-Generated from the built-in models. These are the [flows without legs](flows-without-legs.md), and those that only they need.
-The payment flows have diagrams here, whose dotted lines lead to timeout and error events.
+Generated from the built-in models. Only [flows without legs](flows-without-legs.md) need these.
 The console's page *Flows* draws any deployed flow.
+`
 
-` + "A flow that pays another tenant can call `local-transfer` with `transactionId`, `tenantId`, `payeeTenantId`, `payer`, `payee` and\n" +
-	"`amount`.\n"
+// withoutLegsFiles matches the models of that page.
+var withoutLegsFiles = regexp.MustCompile(`^(local/|inbox/late-|hooks/(fee-|payment-hooks)|mojaloop/late-)`)
 
-// legacyFiles matches the models of that page.
-var legacyFiles = regexp.MustCompile(`^(local/|mobile/|inbox/late-|hooks/(fee-|payment-hooks)|mojaloop/(transfer|incoming-|late-))`)
-
-// Four pages show every flow as it is: those with legs, those without, those over a Mojaloop scheme, and all others.
+// Four pages show every flow as it is: those with legs, those that flows without legs need, those over a Mojaloop scheme, and all others.
 func TestThePagesShowEveryFlow(t *testing.T) {
-	payments, mojaloop, legacy, others := &strings.Builder{}, &strings.Builder{}, &strings.Builder{}, &strings.Builder{}
+	payments, mojaloop, withoutLegs, others := &strings.Builder{}, &strings.Builder{}, &strings.Builder{}, &strings.Builder{}
 	pages := map[string]*strings.Builder{
 		"../docs/reference/payment-flows.md": payments, "../docs/reference/mojaloop-flow-diagrams.md": mojaloop,
-		"../docs/reference/flows.md": others, "../docs/compatibility/flow-diagrams.md": legacy,
+		"../docs/reference/flows.md": others, "../docs/compatibility/flow-diagrams.md": withoutLegs,
 	}
 	payments.WriteString(paymentPageHead)
 	mojaloop.WriteString(mojaloopPageHead)
-	legacy.WriteString(legacyPageHead)
+	withoutLegs.WriteString(withoutLegsPageHead)
 	others.WriteString(pageHead)
 	// A reader looks for the payment flows before the flows that they call.
 	withLegs := allModels(t)[len(flows.Catalogue()):]
@@ -73,8 +70,8 @@ func TestThePagesShowEveryFlow(t *testing.T) {
 		page := others
 		if slices.Contains(flows.WithLegs(), m.flow) {
 			page = payments
-		} else if legacyFiles.MatchString(m.flow.File) {
-			page = legacy
+		} else if withoutLegsFiles.MatchString(m.flow.File) {
+			page = withoutLegs
 		} else if strings.HasPrefix(m.flow.File, "mojaloop/") {
 			page = mojaloop
 		}
@@ -89,7 +86,7 @@ func TestThePagesShowEveryFlow(t *testing.T) {
 		}
 		fmt.Fprintf(page, "\n## %s\n\n%s. File: `flows/%s`.\n\n%s\n", m.flow.ProcessID, sentence(m.flow.Summary), m.flow.File, words)
 		// Users copy and change these flows. The others are the hub's own machinery.
-		if page == payments || m.flow.Payment {
+		if page == payments {
 			page.WriteString("\n" + m.picture())
 		}
 	}

@@ -35,7 +35,8 @@ type form struct {
 	doors                     *network.Proxies // that clients go through; nil: none
 	rates                     *work.Rates
 	before                    func(*arena) // is called before anything starts
-	harmedClocks              string       // a folder that says how wrong the engines' clocks are (hub/internal/server/clock_harmed.go)
+	withoutLegs               bool
+	harmedClocks              string // a folder that says how wrong the engines' clocks are (hub/internal/server/clock_harmed.go)
 }
 
 // usual is the load of most cases.
@@ -83,6 +84,9 @@ func enter(t *testing.T, f form) *arena {
 	a.must(a.cluster.StartThese(a.ctx, a.cluster.Nodes[:len(a.cluster.Nodes)-f.spare]...))
 	a.must(a.cluster.Whole(a.ctx))
 	a.must(a.doors.Deploy(a.ctx))
+	if f.withoutLegs {
+		a.deployWithoutLegs()
+	}
 	a.serve()
 	rates := usual
 	if f.rates != nil {
@@ -111,7 +115,9 @@ func (a *arena) build(f form) {
 		plan.Factor = f.factor
 	}
 	plan.Settings = map[string]string{"hub.tenants": fmt.Sprintf("[%s, %s]", bank.PayerTenant, bank.PayeeTenant)}
-	plan.Settings["hub.defaultFlows"] = "legs" // nodes without the role connectors would keep the flows without legs
+	if f.withoutLegs {
+		plan.Settings["hub.tenants"] = tenantsWithoutLegs
+	}
 	if apart := f.spare + f.gateways; apart > 0 {
 		plan.Settings["engine.clusterSize"] = fmt.Sprint(plan.Nodes - apart)
 	}

@@ -7,6 +7,10 @@ import (
 	"path/filepath"
 	"syscall"
 
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/internal/sim/chaos/bank"
+	"github.com/payhub/payhub/internal/sim/chaos/work"
+	"github.com/payhub/payhub/internal/testkit/retiredflows"
 	"github.com/payhub/payhub/test/chaos/fleet"
 )
 
@@ -40,6 +44,14 @@ func (a *arena) closeBank() error {
 	return a.bank.Close()
 }
 
-// withoutLegs are the settings of a case whose payments run the released flow. The bank's own workers then serve their jobs, and
-// record which instance each job belongs to.
-var withoutLegs = map[string]string{"hub.defaultFlows": "released"}
+// tenantsWithoutLegs bind a flow without legs. The bank's own workers then serve its jobs, and record which instance each belongs to.
+var tenantsWithoutLegs = fmt.Sprintf("[{id: %s, defaultPayee: %s, flows: {payment-transfer: %s}}, {id: %[2]s}]",
+	bank.PayerTenant, bank.PayeeTenant, work.RecordedFlow)
+
+// deployWithoutLegs deploys the flow that tenantsWithoutLegs bind.
+func (a *arena) deployWithoutLegs() {
+	a.Helper()
+	model := sdk.Resource{Name: work.RecordedFlow + ".bpmn", Content: retiredflows.BPMN(work.RecordedFlow)}
+	_, err := a.doors.All[0].Client.Deploy(a.ctx, model)
+	a.must(err)
+}

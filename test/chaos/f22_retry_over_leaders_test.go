@@ -10,7 +10,7 @@ import (
 // repeat it until they are answered. That a repeat is known long after is a matter of the engine's clock, and tested there.
 func TestF22RetryOverLeaders(t *testing.T) {
 	onlyLong(t)
-	a := enter(t, form{settings: withoutLegs})
+	a := enter(t, form{withoutLegs: true})
 	a.calm(2 * time.Second)
 	for i := range rounds(t, 3, 20) {
 		n := a.leader(1 + i%a.cluster.Partitions)

@@ -40,7 +40,7 @@ const rails = `[{id: slow, kind: http, url: "http://127.0.0.1:${slowRail.address
 
 // Importing this module as hub.mjs?fourEyes=…&rails=… starts a further hub. The rails are greenbank's, and security has JSON for gateway.security.
 const options = new URL(import.meta.url).searchParams;
-// redbank pays by stuck.bpmn, whose worker is this test, and goldbank by a released flow; a refund needs a second person.
+// redbank pays by stuck.bpmn, whose worker is this test, and goldbank by a flow without legs; a refund needs a second person.
 const tenants = `[{id: greenbank, reconciliation: {compareSuspense: true}, rails: ${options.get('rails') ?? '[]'}}, `
   + `{id: bluebank, partialRefunds: true, rails: ${rails}}, `
   + '{id: redbank, flows: {payment-transfer: stuck-transfer}, defaultPayee: bluebank, reconciliation: {maxExplained: {charge: {USD: "50.00"}}}}, '
@@ -76,7 +76,8 @@ export async function call(method, path, body, headers = {}) {
   return text ? JSON.parse(text) : undefined;
 }
 
-if (!security.length) await payhub('deploy', new URL('stuck.bpmn', import.meta.url).pathname);
+const ownFlows = ['stuck.bpmn', '../../internal/testkit/retiredflows/models/local-transfer.bpmn'];
+if (!security.length) await payhub('deploy', ...ownFlows.map(file => new URL(file, import.meta.url).pathname));
 
 const party = id => ({ partyIdInfo: { partyIdType: 'MSISDN', partyIdentifier: id } });
 

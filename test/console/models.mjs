@@ -55,7 +55,7 @@ export function models() {
   test('internal flows are listed apart from business flows', async () => {
     const s = await open('/processes');
     const business = s.page.getByRole('table', { name: 'Business flows' });
-    await business.getByText('local-transfer', { exact: true }).waitFor();
+    await business.getByText('payment-between-accounts', { exact: true }).waitFor();
     assert.equal(await business.getByText('callback-delivery').count(), 0);
     await s.page.getByRole('main').getByRole('searchbox').fill('callback');
     await s.page.getByRole('table', { name: 'Internal flows' }).getByText('callback-delivery').waitFor();

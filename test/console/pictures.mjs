@@ -87,7 +87,7 @@ if (all) {
     cancel: [`/payments/${halted.id}`, 'account 7 is locked', { click: 'Stop the flow' }], refunded: [`/payments/${paid[0]}`, 'Partially refunded', { click: 'Journal' }],
     failed: [`/payments/${notified}`, 'Delivered'], incidents: ['/incidents', 'account 7 is locked'], instance: [instance, 'Notify each recipient'],
     migrate: [instance, 'Notify each recipient', { click: 'Migrate' }], messages: ['/inbox', 'transfer-fulfilled'], message: [`/inbox/${lost}`, 'Possible matches'],
-    processes: ['/processes', 'local-transfer'], deploy: ['/processes', 'local-transfer', { click: 'Deploy' }], process: [`/processes/${process_.processDefinitionKey}`, 'Active instances'],
+    processes: ['/processes', 'payment-between-accounts'], deploy: ['/processes', 'payment-between-accounts', { click: 'Deploy' }], process: [`/processes/${process_.processDefinitionKey}`, 'Active instances'],
     decisions: ['/decisions', 'Evaluated'], decision: [`/decisions/${evaluation.decisionDefinitionKey}?evaluation=${evaluation.decisionEvaluationInstanceKey}`, 'Hit policy'],
     batches: ['/batches', 'wages-may.csv'], batch: [`/batches/${wages}`, 'Failed rows'], tasks: ['/tasks', 'Review large payment'], task: [`/tasks/${task.userTaskKey}`, 'Comment'],
     reconciliations: ['/reconciliations', 'greenbank'], reconciliation: [`/reconciliations/${run.id}`, 'Totals'], search: ['/search?q=27710101999', '15.00'],

@@ -35,8 +35,9 @@ func TestAnExportedFlowWithLegsPassesItsTestsUnderANewID(t *testing.T) {
 	}
 	expect(0, "connect it as a rail", "lint", dir)
 
-	for id, want := range map[string]string{"../a": "must start with a letter", "book": "an element", "local-transfer": "a built-in flow"} {
+	for id, want := range map[string]string{"../a": "must start with a letter", "book": "an element", "resolve-outcome": "a built-in flow"} {
 		expect(2, want, "flow", "export", "payment-payout", "--as", id, "--dir", dir)
 	}
-	expect(2, "only a payment flow with legs", "flow", "export", "local-transfer", "--as", "mine", "--dir", dir)
+	expect(2, "only a payment flow with legs", "flow", "export", "resolve-outcome", "--as", "mine", "--dir", dir)
+	expect(2, "there is no built-in flow", "flow", "export", "local-transfer", "--dir", dir)
 }

@@ -17,7 +17,7 @@ func TestHelpListsOnlyOwnFlags(t *testing.T) {
 		{"help all", "rebalance", "Everyday"},
 		{"help batch list", "--state", "Everyday"},
 		{"--version", "payhub version " + version, "unknown"},
-		{"flow list", "local-transfer", "Usage"},
+		{"flow list", "payment-between-accounts", "Usage"},
 	} {
 		if r := payhub(nil, strings.Fields(c.line)...); r.code != 0 || !strings.Contains(r.out, c.has) || strings.Contains(r.out, c.lacks) {
 			t.Errorf("%s: want %q without %q, got %+v", c.line, c.has, c.lacks, r)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/hub/internal/cli/develop"
+	"github.com/payhub/payhub/internal/testkit/retiredflows"
 )
 
 // chain is a model whose tasks have these job types, in a row.
@@ -29,9 +30,9 @@ func TestLintWarnsOfAnEndWithAHoldOpen(t *testing.T) {
 			t.Errorf("%s: %+v", f.File, got)
 		}
 	}
-	local, _ := flows.Find(flows.LocalTransfer)
+	local := retiredflows.BPMN(retiredflows.LocalTransfer)
 	rerouted := func(flow, to string) develop.Resource {
-		before, after, _ := strings.Cut(string(local.BPMN()), `<bpmn:sequenceFlow id="`+flow+`"`)
+		before, after, _ := strings.Cut(string(local), `<bpmn:sequenceFlow id="`+flow+`"`)
 		return develop.Resource{
 			Name: "edited.bpmn",
 			Content: []byte(before + `<bpmn:sequenceFlow id="` + flow + `"` +
@@ -43,6 +44,7 @@ func TestLintWarnsOfAnEndWithAHoldOpen(t *testing.T) {
 		end   string
 	}{
 		"booked":                     {chain("ams.hold", "ams.credit", "ams.book"), ""},
+		"booked or released":         {develop.Resource{Name: "own.bpmn", Content: local}, ""},
 		"never booked":               {chain("ams.hold", "ams.credit"), "e2"},
 		"a rejected credit ends":     {rerouted("credited_to_release_hold", "release_hold"), "refused"},
 		"an unknown hold ends":       {rerouted("held_to_resolve_hold", "resolve_hold"), "refused"},
@@ -70,7 +72,7 @@ func TestLintStopsWhenInterrupted(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	var errs strings.Builder
-	code := Run(ctx, []string{"lint", "../../../flows/local"}, nil, io.Discard, &errs)
+	code := Run(ctx, []string{"lint", "../../../flows/payment"}, nil, io.Discard, &errs)
 	if code == 0 || !strings.Contains(errs.String(), "interrupted") {
 		t.Errorf("exit code %d: %s", code, errs.String())
 	}

@@ -1,5 +1,5 @@
-// Package flowstest holds the scenarios of the ready flows: payments in which every account system answers as written,
-// for engines of any kind to run and be compared by.
+// Package flowstest holds scripted payments of the retired flow local-transfer, which cover resolve-outcome and the observer. They
+// run on payhub and on Zeebe.
 package flowstest
 
 // Scenario is one payment: what the account systems answer, in order, and how it must end. A step is one of

@@ -40,9 +40,7 @@ func deployment(version int) *record.Deployment {
 		}
 		// Payments without legs run on jobs, timers and call activities, which those with legs hardly use.
 		const own = retiredflows.LocalTransfer
-		if _, builtIn := flows.Find(own); !builtIn {
-			d.Resources = append(d.Resources, record.DeploymentResource{ResourceName: own + ".bpmn", Resource: retiredflows.BPMN(own)})
-		}
+		d.Resources = append(d.Resources, record.DeploymentResource{ResourceName: own + ".bpmn", Resource: retiredflows.BPMN(own)})
 	}
 	entries, err := fs.ReadDir(models, "models")
 	if err != nil {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/payhub/payhub/engine/bpmn"
 	"github.com/payhub/payhub/flows"
+	"github.com/payhub/payhub/internal/testkit/retiredflows"
 )
 
 const (
@@ -61,7 +62,11 @@ func TestTheReadyFlowsHaveNoWarning(t *testing.T) {
 			t.Errorf("%s: %q", f.ProcessID, got)
 		}
 	}
-	if In(builtIn(flows.LocalTransfer), func(string) *bpmn.Process { return nil }) {
+	withoutLegs, err := bpmn.Read("own.bpmn", retiredflows.BPMN(retiredflows.LocalTransfer))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if In(withoutLegs.Processes[0], builtIn) {
 		t.Error("local-transfer counts as a flow with money tasks")
 	}
 }

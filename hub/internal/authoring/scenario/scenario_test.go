@@ -2,6 +2,7 @@ package scenario_test
 
 import (
 	"encoding/xml"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -14,14 +15,21 @@ import (
 	"github.com/payhub/payhub/hub/internal/authoring/scenario"
 	"github.com/payhub/payhub/hub/internal/cli/flowtest"
 	"github.com/payhub/payhub/hub/internal/server"
+	"github.com/payhub/payhub/internal/testkit/retiredflows"
 )
 
-// runFiles runs scenario files against the built-in flows and the examples.
+// withoutLegs stand for a site's own flows that move money themselves. Each has a scenario file.
+var withoutLegs = []string{retiredflows.LocalTransfer, retiredflows.MojaloopTransfer, retiredflows.MojaloopIncomingTransfer}
+
+// runFiles runs scenario files against the built-in flows, those without legs and the examples.
 func runFiles(t testing.TB, sources ...string) *scenario.Report {
 	t.Helper()
 	var models []sdk.Resource
 	for _, f := range slices.Concat(flows.Catalogue(), flows.WithLegs()) {
 		models = append(models, sdk.Resource{Name: f.File, Content: f.BPMN()})
+	}
+	for _, id := range append([]string{retiredflows.MojaloopExchangeRate, retiredflows.MojaloopExchangeReserve}, withoutLegs...) {
+		models = append(models, sdk.Resource{Name: id + ".bpmn", Content: retiredflows.BPMN(id)})
 	}
 	for _, kind := range []string{"bpmn", "dmn", "form"} {
 		paths, _ := filepath.Glob("../../../../examples/*/*." + kind) // The pattern is valid.
@@ -43,7 +51,7 @@ func runFiles(t testing.TB, sources ...string) *scenario.Report {
 			t.Fatal(err)
 		}
 	}
-	covered := []string{flows.LocalTransfer}
+	covered := []string{retiredflows.LocalTransfer}
 	for _, f := range flows.WithLegs() {
 		// The record's task never runs. Only a rail's report starts a return, which test/rails covers.
 		if f.ProcessID != flows.PaymentRecord && f.ProcessID != contract.PaymentRailReturn {
@@ -84,6 +92,11 @@ func TestTheScenarioFilesOfTheProjectPass(t *testing.T) {
 			sources = append(sources, string(content))
 		}
 	}
+	for _, id := range withoutLegs {
+		content, err := fs.ReadFile(retiredflows.Files(), id+".test.yaml")
+		must(t, err)
+		sources = append(sources, string(content))
+	}
 	report := runFiles(t, sources...)
 	mustPass(t, report)
 	for _, c := range report.Coverage {
@@ -91,6 +104,30 @@ func TestTheScenarioFilesOfTheProjectPass(t *testing.T) {
 			t.Errorf("the coverage is %+v", c)
 		}
 	}
+}
+
+func TestACaseWithoutAFlowTestsTheFlowThatANewHubPaysWith(t *testing.T) {
+	mustPass(t, runFiles(t, `
+payment: {amount: 10 USD}
+cases:
+  - name: with the settings of a new hub
+    settings: init
+    expect: &betweenAccounts {state: COMMITTED, visited: [payment-between-accounts], legs: {payer: {state: done}, payee: {account: blue-1}}}
+  - name: without settings
+    expect: *betweenAccounts
+  - name: over the tenant's scheme
+    tenants: {greenbank: {scheme: mojaloop}}
+    expect: {state: COMMITTED, visited: [payment-payout], legs: {payer: {state: done}, payee: {rail: mojaloop}}}
+  - name: to a rail
+    payment: {payeeRail: acme}
+    expect: {state: COMMITTED, visited: [payment-payout]}
+  - name: from a rail
+    payment: {payerRail: acme}
+    expect: {state: COMMITTED, visited: [payment-collection]}
+  - name: money that has arrived
+    payment: {payerRail: acme, incoming: true}
+    expect: {state: COMMITTED, visited: [payment-incoming]}
+`))
 }
 
 func TestTheTimerOfAnotherFlowStartsNothing(t *testing.T) {
@@ -103,7 +140,7 @@ func TestTheTimerOfAnotherFlowStartsNothing(t *testing.T) {
 func TestAFailingCaseSaysWhy(t *testing.T) {
 	const sweep = `flow: merchant-sweep, tenants: {greenbank: {accounts: {shop: {balance: 0 USD}}}}, ` +
 		`payment: {payerRail: wallets, payeeTenant: greenbank, payee: "ACCOUNT_ID:shop"}, `
-	const legs = "flow: payment-between-accounts, "
+	const legs, noLegs = "flow: payment-between-accounts, ", "flow: local-transfer, "
 	cases := [][2]string{
 		{`expect: {state: ABORTED}`, "the state is COMMITTED, want ABORTED"},
 		{`expect: {code: TIMEOUT}`, `the code is "", want "TIMEOUT"`},
@@ -111,13 +148,13 @@ func TestAFailingCaseSaysWhy(t *testing.T) {
 		{`expect: {balances: {blue-1: 10.01}}`, "the balance of blue-1 is 10.00 USD, want 10.01"},
 		{`expect: {balances: {blue-1: 10 EUR}}`, "want 10 EUR"},
 		{`expect: {balances: {blue-9: 10}}`, `0 tenants have an account "blue-9"`},
-		{`expect: {variables: {amount: {amount: 10.00}}}`, `want {"amount":10.00}`},
-		{`expect: {visited: [release_hold]}`, "release_hold was not visited"},
+		{noLegs + `expect: {variables: {amount: {amount: 10.00}}}`, `want {"amount":10.00}`},
+		{noLegs + `expect: {visited: [release_hold]}`, "release_hold was not visited"},
 		{`expect: {notVisited: [hold_mony]}`, `no flow has an element "hold_mony"`},
 		{`expect: {incident: boom}`, `no incident contains "boom"`},
-		{`mocks: {ams.book: {fault: timeout}}, expect: {balances: {green-1: 1000}}`, "10.00 USD is held on green-1, want 0"},
-		{`mocks: {ams.book: {fail: boom}}, expect: {state: IN_DOUBT}`, "incident at book_hold: boom"},
-		{`mocks: {ams.bok: {fault: timeout}}, expect: {state: COMMITTED}`, "mock ams.bok has 1 responses, but was called 0 times"},
+		{noLegs + `mocks: {ams.book: {fault: timeout}}, expect: {balances: {green-1: 1000}}`, "10.00 USD is held on green-1, want 0"},
+		{noLegs + `mocks: {ams.book: {fail: boom}}, expect: {state: IN_DOUBT}`, "incident at book_hold: boom"},
+		{noLegs + `mocks: {ams.bok: {fault: timeout}}, expect: {state: COMMITTED}`, "mock ams.bok has 1 responses, but was called 0 times"},
 		{`flow: hook, expect: {state: COMMITTED}`, "note: work is waiting (service)"},
 		{`flow: hook, mocks: {work: {reject: X}}, expect: {state: COMMITTED}`, "ams.* jobs only"},
 		{`flow: none, expect: {state: COMMITTED}`, `the flow "none" is neither built in nor in the folder`},
@@ -139,7 +176,8 @@ func TestAFailingCaseSaysWhy(t *testing.T) {
 		{sweep + `expect: {started: [{}, {name: other}]}`, "the payment other was not started"},
 		{sweep + `mocks: {sweep: {complete: {}}}, expect: {started: []}`, "by the mock started.NAME"},
 		{sweep + `mocks: {started.sweep: {fault: timeout}}, expect: {started: []}`, "must be reject, or the fault"},
-		{`payment: {payeeRail: acme}, flow: local-transfer, expect: {state: COMMITTED}`, "has no money tasks"},
+		{noLegs + `payment: {payeeRail: acme}, expect: {state: COMMITTED}`, "has no money tasks"},
+		{`payment: {incoming: true}, expect: {state: COMMITTED}`, "an incoming payment with legs needs payerRail"},
 		{
 			`flow: marketplace, mocks: {rates: {complete: {body: {}}}}, expect: {state: COMMITTED}`,
 			"complete bypasses the result mapping of rates",

@@ -62,7 +62,7 @@ func startHub(t *testing.T, driver *scenario.Driver, flows string, adapterOf fun
 	}
 	settings, err := json.Marshal(map[string]any{
 		"engine":     map[string]any{"partitions": 1},
-		"hub":        map[string]any{"defaultFlows": "legs", "tenants": withMockPlaces(t, driver, adapterOf)},
+		"hub":        map[string]any{"tenants": withMockPlaces(t, driver, adapterOf)},
 		"connectors": map[string]any{"disabled": append([]string{}, driver.JobTypes...)},
 	})
 	must(t, err)

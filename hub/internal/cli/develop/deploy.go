@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/payhub/payhub/engine/gatewaypb"
+	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/hub/internal/authoring/lint"
 	"github.com/payhub/payhub/hub/internal/cli/kit"
 	"github.com/payhub/payhub/hub/internal/server"
@@ -21,9 +22,7 @@ import (
 // PlaceholderDFSP stands for the tenant in the name and the content of a model.
 const PlaceholderDFSP = lint.Placeholder
 
-// retiredDefault is the flow that earlier releases paid with by default. Deploying a copy once changed every tenant's payments.
-const retiredDefault = "local-transfer"
-
+// retiredDefaultNote is for sites whose deployed copy of local-transfer once replaced the default flow of every tenant.
 const retiredDefaultNote = "note: a tenant pays with local-transfer only if it binds it: flows: {payment-transfer: local-transfer}. " +
 	"While a changed copy is deployed, the hub rejects the new payments of a tenant that binds no flow"
 
@@ -106,7 +105,7 @@ func deployResources(ctx context.Context, a *kit.App, g kit.GatewayClient, resou
 			answer.Forms = append(answer.Forms, deployedVersion{f.GetFormId(), f.GetVersion(), f.GetFormKey()})
 		}
 	}
-	if slices.ContainsFunc(answer.Processes, func(p deployed) bool { return p.BpmnProcessID == retiredDefault }) {
+	if slices.ContainsFunc(answer.Processes, func(p deployed) bool { return p.BpmnProcessID == flows.LocalTransfer }) {
 		fmt.Fprintln(a.Err, retiredDefaultNote)
 	}
 	for _, warning := range lint.Warnings(lintResources(ctx, resources, dfsp)) {

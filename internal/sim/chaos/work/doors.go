@@ -20,6 +20,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/gatewaypb"
+	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/internal/sim/chaos/history"
 )
 
@@ -106,7 +107,7 @@ func (d *Doors) pick(dice *rand.Rand) *Door {
 }
 
 // RecordedFlow is the flow without legs that a test may deploy and bind. The jobs of a flow with legs never leave the hub.
-const RecordedFlow = "local-transfer"
+const RecordedFlow = flows.LocalTransfer
 
 // record is a gRPC interceptor that records which instance works for which payment, from each activated job of [RecordedFlow].
 func (d *Doors) record(ctx context.Context, desc *grpc.StreamDesc, conn *grpc.ClientConn, method string, open grpc.Streamer, options ...grpc.CallOption) (grpc.ClientStream, error) {

@@ -1,4 +1,5 @@
 # Run with: payhub flow test DIR. green-1 starts with 1000 USD and blue-1 with 0.
+flow: local-transfer
 payment: {amount: 10.50 USD}
 
 cases:
@@ -87,6 +88,7 @@ cases:
     expect: *released
 
 ---
+flow: local-transfer
 payment: {amount: 10.50 USD}
 tenants:
   greenbank:

@@ -1,4 +1,5 @@
 # Run with: payhub flow test DIR. The scheme is mocked, and the transfer expires after 30 s.
+flow: mojaloop-incoming-transfer
 payment: {amount: 10.50 USD, incoming: true}
 mocks:
   mojaloop.transfer.check: {complete: {result: {outcome: done, account: blue-1}}}

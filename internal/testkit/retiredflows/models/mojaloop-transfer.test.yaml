@@ -1,4 +1,5 @@
 # Run with: payhub flow test DIR. The scheme is mocked: its requests are jobs, and its callbacks are messages.
+flow: mojaloop-transfer
 tenants: {greenbank: {scheme: mojaloop}}
 payment: {amount: 10.50 USD}
 mocks:

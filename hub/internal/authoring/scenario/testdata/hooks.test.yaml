@@ -1,4 +1,5 @@
-# The rules of hooks.
+# The rules of hooks, as payment-hooks and fee-credit apply them to a flow without legs.
+flow: local-transfer
 payment: {amount: 10 USD}
 tenants:
   greenbank:
