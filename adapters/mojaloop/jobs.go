@@ -31,10 +31,15 @@ type Keys interface {
 	Bind(ctx context.Context, key sdk.OnceKey, processInstanceKey int64) error
 }
 
-// JobEngine is what the jobs need of the engine.
-type JobEngine interface {
+// Creator also starts instances under such keys.
+type Creator interface {
 	Keys
 	CreateOnce(ctx context.Context, once sdk.Once) (i sdk.Instance, created bool, err error)
+}
+
+// JobEngine is what the jobs need of the engine.
+type JobEngine interface {
+	Creator
 	Publish(ctx context.Context, m sdk.Message) error
 }
 
@@ -46,7 +51,7 @@ func Handlers(all Participants, engine JobEngine) []sdk.Handler {
 		requestSend(all, engine), requestQuery(all), bulkAnswer(all, engine), bulkQuery(all), bulkTell(all, engine),
 		otpSend(all, engine), authorizationAsk(all), authorizationAnswer(all), transactionQuery(all, engine),
 	}
-	handlers = append(handlers, legacyHandlers(all, engine)...)
+	handlers = append(handlers, handlersWithoutLegs(all, engine)...)
 	for i, h := range handlers {
 		handlers[i] = h.With(all.reads()...)
 	}

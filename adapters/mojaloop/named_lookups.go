@@ -14,9 +14,6 @@ import (
 	"strings"
 	"time"
 
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
-
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
@@ -61,21 +58,14 @@ func recordNamedLookup(ctx context.Context, p *Participant, engine Keys, party c
 
 // RecordLookup must succeed before a flow's GET /parties is sent, so that [Participant.ConfirmHolder] knows of it. The record is an
 // instance of its own, because the engine forgets a called instance when it ends.
-func (p *Participant) RecordLookup(ctx context.Context, engine Keys, party contract.Party, instance int64) error {
+func (p *Participant) RecordLookup(ctx context.Context, engine Creator, party contract.Party) error {
 	if party.FSP == "" && !p.HasOwnFlows {
 		return nil
 	}
 	return recordLookup(p, party, func(key sdk.OnceKey) error {
-		starts, able := engine.(JobEngine)
-		if !able {
-			return bindIfFree(ctx, engine, key, instance)
-		}
-		_, _, err := starts.CreateOnce(ctx, sdk.Once{OnceKey: key, BodyHash: []byte{1}, ProcessID: flows.PaymentRecord})
-		switch {
-		case errors.Is(err, sdk.ErrKeyReused), errors.Is(err, sdk.ErrNotSupported):
+		_, _, err := engine.CreateOnce(ctx, sdk.Once{OnceKey: key, BodyHash: []byte{1}, ProcessID: flows.PaymentRecord})
+		if errors.Is(err, sdk.ErrKeyReused) || errors.Is(err, sdk.ErrNotSupported) {
 			return nil
-		case status.Code(err) == codes.NotFound: // A program that only uses this adapter may lack the flow.
-			return bindIfFree(ctx, engine, key, instance)
 		}
 		return err
 	})
@@ -97,13 +87,15 @@ func recordLookup(p *Participant, party contract.Party, record func(sdk.OnceKey)
 
 // ConfirmHolder returns the DFSP that holds a party. found has the DFSP that has just responded to a lookup that named none. If that
 // response may be another lookup's, the oracle is queried, once for each instance. The result has no outcome until it has responded.
-func (p *Participant) ConfirmHolder(ctx context.Context, engine Keys, found contract.Party, instance int64) (contract.SchemeAnswer, error) {
+func (p *Participant) ConfirmHolder(ctx context.Context, engine Creator, found contract.Party, instance int64) (
+	contract.SchemeAnswer, error,
+) {
 	return confirmHolder(ctx, p, engine, found, p.Now(), instance)
 }
 
 // confirmHolder returns the DFSP to which the oracle points. found has the DFSP that has responded, at a time, to a lookup that named
 // none. The result has no outcome while the oracle has not responded.
-func confirmHolder(ctx context.Context, p *Participant, engine Keys, found contract.Party, at time.Time, instance int64) (
+func confirmHolder(ctx context.Context, p *Participant, engine Creator, found contract.Party, at time.Time, instance int64) (
 	holder contract.SchemeAnswer, err error,
 ) {
 	_, err = engine.Lookup(ctx, namedLookupKey(p, found, at))
@@ -113,12 +105,8 @@ func confirmHolder(ctx context.Context, p *Participant, engine Keys, found contr
 	if err != nil {
 		return holder, err
 	}
-	starts, able := engine.(JobEngine)
-	if !able {
-		return holder, errors.New("the engine cannot start the flow " + flows.MojaloopHolder)
-	}
 	found.FSP = ""
-	return queryHolder(ctx, starts, sdk.Once{
+	return queryHolder(ctx, engine, sdk.Once{
 		OnceKey:  sdk.OnceKey{Tenant: p.Tenant, API: apiHolderQueries, Key: strconv.FormatInt(instance, 10) + " " + partyDigest(p, found)},
 		BodyHash: []byte{1}, ProcessID: flows.MojaloopHolder,
 		Variables: map[string]any{contract.VarTenant: p.Tenant, contract.VarPayee: found},
@@ -126,7 +114,7 @@ func confirmHolder(ctx context.Context, p *Participant, engine Keys, found contr
 }
 
 // queryHolder sends GET /participants by a flow, because any node may receive the response. It waits briefly for the flow's end.
-func queryHolder(ctx context.Context, engine JobEngine, query sdk.Once) (none contract.SchemeAnswer, _ error) {
+func queryHolder(ctx context.Context, engine Creator, query sdk.Once) (none contract.SchemeAnswer, _ error) {
 	if _, _, err := engine.CreateOnce(ctx, query); err != nil {
 		return none, err
 	}
@@ -159,7 +147,7 @@ const reasonUnconfirmed = "the scheme's oracle has not confirmed the DFSP that r
 
 // stopsAtWrongDFSP checks the DFSP that a flow has got from a lookup. The flow cannot repeat that lookup. If no flow has recently
 // looked the party up without naming a DFSP, this one has chosen the DFSP itself.
-func stopsAtWrongDFSP(ctx context.Context, t task, engine Keys, party contract.Party, fsp string) (sdk.Outcome[answer], bool) {
+func stopsAtWrongDFSP(ctx context.Context, t task, engine Creator, party contract.Party, fsp string) (sdk.Outcome[answer], bool) {
 	if party.FSP != "" {
 		return nil, false
 	}

@@ -14,11 +14,11 @@ import (
 )
 
 // partyRequest serves contract.JobPartyRequest: ask the scheme for a party (API §6.3.3.1).
-func partyRequest(all Participants, engine Keys) sdk.Handler {
+func partyRequest(all Participants, engine Creator) sdk.Handler {
 	return serve(all, contract.JobPartyRequest, func(r contract.PartyRequest) string { return r.Tenant },
 		func(ctx context.Context, t task, in contract.PartyRequest) sdk.Outcome[answer] {
 			awaitStaleResponses(ctx, engine, t.Participant, in.Party)
-			if err := t.RecordLookup(ctx, engine, in.Party, t.job.ProcessInstanceKey); err != nil {
+			if err := t.RecordLookup(ctx, engine, in.Party); err != nil {
 				return sdk.NotSent[answer](err)
 			}
 			return t.deliver(ctx, message{

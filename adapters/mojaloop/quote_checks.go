@@ -12,30 +12,23 @@ import (
 	"github.com/payhub/payhub/internal/platform/retry"
 )
 
-// quoteChecker is a [Starter] that runs the payee's hooks. The result has no outcome while one is running.
-type quoteChecker interface {
-	CheckQuote(ctx context.Context, id string, terms payment.Terms, payee payment.Leg) (contract.HookRun, error)
-	WithholdsPromise(ctx context.Context, tenant string, net bool) bool
-}
-
 // checkQuote runs the payee's hooks on the amount before our fees, and waits for their result.
 func checkQuote(ctx context.Context, p *Participant, r quoteReply) (contract.HookRun, error) {
 	if p.legs == nil {
 		return contract.HookRun{}, nil
 	}
-	checker, checks := p.legs.starts.(quoteChecker)
 	amounts, _ := payeeAmounts(r.Body) // after an error there is no amount, and so there are no terms
 	terms, payable := incomingTerms(p.Tenant, r.Body, fspiop.TransfersPost{
 		TransferID: r.Body.TransactionID, Amount: amountOf(amounts.TransferAmount),
 		PayerFSP: cmp.Or(r.Destination, r.Body.Payer.PartyIDInfo.FSPID), PayeeFSP: p.FSPID,
 	})
-	if !checks || !payable {
+	if !payable {
 		return contract.HookRun{}, nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, lease/2)
 	defer cancel()
 	for range (retry.Backoff{First: 20 * time.Millisecond}).Attempts(ctx) {
-		run, err := checker.CheckQuote(ctx, r.Body.QuoteID, terms, payment.Leg{Account: r.payee.Account, Name: r.payee.Name})
+		run, err := p.legs.starts.CheckQuote(ctx, r.Body.QuoteID, terms, payment.Leg{Account: r.payee.Account, Name: r.payee.Name})
 		if err != nil || run.Outcome != "" {
 			return run, err
 		}
@@ -48,6 +41,5 @@ func withholdsPromise(ctx context.Context, p *Participant, quote fspiop.QuotesPo
 	if p.legs == nil {
 		return false
 	}
-	checker, checks := p.legs.starts.(quoteChecker)
-	return checks && checker.WithholdsPromise(ctx, p.Tenant, isNetQuote(quote))
+	return p.legs.starts.WithholdsPromise(ctx, p.Tenant, isNetQuote(quote))
 }

@@ -37,7 +37,7 @@ func readChannelRequest(variable json.RawMessage) (r channelRequest) {
 // quoteRequest serves contract.JobQuoteRequest: ask the payee's institution for a quote (API §6.5.3.2). The quote's id derives from the
 // transaction and the body holds no time, so that a repeat sends the same bytes: for the other side it is a resend. Before it is sent,
 // the quote's id leads to the payment in the engine's log: an answer is known to be that payment's also when nobody waits for it.
-func quoteRequest(all Participants, engine Keys) sdk.Handler {
+func quoteRequest(all Participants, engine Creator) sdk.Handler {
 	return serveReading(all, contract.JobQuoteRequest, func(v quoting) quoting { return v }, func(v quoting) string { return v.Request.Tenant },
 		func(ctx context.Context, t task, in quoting) sdk.Outcome[answer] {
 			r := in.Request

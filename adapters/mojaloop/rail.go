@@ -28,7 +28,7 @@ const (
 
 // RailEngine is what a [Rail] needs of the engine; *sdk.Client is one.
 type RailEngine interface {
-	Keys
+	Creator
 	LookupInstance(ctx context.Context, processInstanceKey int64) (sdk.InstanceView, error)
 	AppendJournal(ctx context.Context, entry sdk.Append) (variables []byte, appended bool, err error)
 }
@@ -40,7 +40,7 @@ type RailEngine interface {
 // and the rail's next call reads it there.
 type Rail struct {
 	*Participant
-	engine   Keys
+	engine   RailEngine
 	payments railview.Payments
 	parties  partyWaiters
 	quotes   openQuotes

@@ -16,9 +16,14 @@ import (
 	"github.com/payhub/payhub/internal/payment/railview"
 )
 
-// Starter starts the payment of a transfer that the switch offers. It returns sdk.ErrNoSteps if a flow without legs has to take it.
+// Starter is the hub's side of the transfers that the switch offers.
 type Starter interface {
+	// StartIncoming starts the payment of a transfer. It returns sdk.ErrNoSteps if a flow without legs has to take it.
 	StartIncoming(ctx context.Context, once sdk.Once, terms payment.Terms) (created bool, err error)
+	// CheckQuote runs the payee's hooks. The result has no outcome while one is running.
+	CheckQuote(ctx context.Context, id string, terms payment.Terms, payee payment.Leg) (contract.HookRun, error)
+	// WithholdsPromise reports whether a quote must leave out what the payee gets.
+	WithholdsPromise(ctx context.Context, tenant string, net bool) bool
 }
 
 // railServer serves the messages about payments with legs.

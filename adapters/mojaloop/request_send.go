@@ -37,7 +37,7 @@ func (v requesting) describe(body *fspiop.TransactionRequestsPost) {
 
 // requestSend serves contract.JobRequestSend: ask a payer for money (API §6.4.3.2). The request's id is that of our own transaction, so
 // that sending it again asks for nothing more.
-func requestSend(all Participants, engine Keys) sdk.Handler {
+func requestSend(all Participants, engine Creator) sdk.Handler {
 	tenant := func(v requesting) string { return v.Request.Tenant }
 	return serveReading(all, contract.JobRequestSend, func(v requesting) requesting { return v }, tenant,
 		func(ctx context.Context, t task, in requesting) sdk.Outcome[answer] {

@@ -11,7 +11,7 @@ import (
 	"github.com/payhub/payhub/adapters/mojaloop/ilp"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/internal/phee/late" //lint:ignore SA1019 This code reads flows without legs.
+	"github.com/payhub/payhub/internal/phee/late"
 )
 
 // transferCheck serves contract.JobTransferCheck: is the transfer the one that was quoted, and in time (API §6.7.2.3)? The quote is read

@@ -25,7 +25,7 @@ var errUnconfirmed = errors.New("the switch has not yet reported whether it has 
 // fulfilAndConfirm serves the fulfilment's job for a flow that does not wait for the switch. HTTP 200 only means that the fulfilment
 // is queued, so the job stays open, resends it and queries the switch, until the inbox has a final response.
 //
-// After an abort the job sets the flow's credit to unknown, on which copies of the released flow call mojaloop-late-credit and so reverse
+// After an abort the job sets the flow's credit to unknown, on which copies of the retired flow call mojaloop-late-credit and so reverse
 // it. If a flow ends anyway, the abort becomes a late message: the payment is IN_DOUBT and in the exception queue.
 func fulfilAndConfirm(ctx context.Context, t task, in fulfilling, engine Lookup, fulfilment message, at time.Time) sdk.Outcome[answer] {
 	reply := in.Request

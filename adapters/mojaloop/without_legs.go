@@ -15,8 +15,8 @@ import (
 	"github.com/payhub/payhub/internal/phee/observer"
 )
 
-// legacyHandlers serves the jobs by which flows without legs send, receive and convert. The [Rail] does that for payments with legs.
-func legacyHandlers(all Participants, engine JobEngine) []sdk.Handler {
+// handlersWithoutLegs serves the jobs by which flows without legs send, receive and convert. The [Rail] does that for payments with legs.
+func handlersWithoutLegs(all Participants, engine JobEngine) []sdk.Handler {
 	return []sdk.Handler{
 		transferPrepare(all), transferQuery(all), transferCheck(all, engine), transferAnswer(all, engine),
 		exchangeAsk(all, engine), exchangeReserve(all, engine),

@@ -32,8 +32,6 @@ type Outcomes struct {
 
 // NewOutcomes returns Outcomes for the payments that are started under apis. The participant of a tenant is nil if this node
 // cannot reach its scheme.
-//
-// Deprecated: It serves only flows without legs. A payment with legs gets its outcome from [Rail.Query].
 func NewOutcomes(participants Participants, engine Lookup, apis ...string) *Outcomes {
 	return &Outcomes{participants: participants, engine: engine, apis: apis}
 }

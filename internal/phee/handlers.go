@@ -15,7 +15,7 @@ import (
 	"github.com/payhub/payhub/internal/phee/ams"
 	"github.com/payhub/payhub/internal/phee/channel"
 	"github.com/payhub/payhub/internal/phee/gsma"
-	"github.com/payhub/payhub/internal/phee/jobs" //lint:ignore SA1019 Flows without legs need these jobs.
+	"github.com/payhub/payhub/internal/phee/jobs"
 	"github.com/payhub/payhub/internal/phee/mock"
 	"github.com/payhub/payhub/internal/phee/mojaloop"
 	"github.com/payhub/payhub/internal/phee/mpesa"

@@ -50,6 +50,7 @@ func redeployed(id string) *enginepb.LatestProcess {
 
 func TestWhoMustBindARetiredFlow(t *testing.T) {
 	type deployed = []*enginepb.LatestProcess
+	const withLegs, withoutLegs = `{"legs":true}`, `{"legs":false}`
 	const local, scheme, lookup = flows.LocalTransfer, flows.MojaloopTransfer, flows.MojaloopPartyLookup
 	for name, c := range map[string]struct {
 		site    site
@@ -61,12 +62,12 @@ func TestWhoMustBindARetiredFlow(t *testing.T) {
 		"a new hub with its own lookup":   {site: site{deployed: deployed{changed(lookup)}}, flow: scheme},
 		"an unchanged flow":               {site: site{deployed: deployed{builtIn(local)}}, flow: local},
 		"an unchanged copy":               {site: site{deployed: deployed{redeployed(local)}}, flow: local},
-		"a changed copy":                  {site: site{deployed: deployed{changed(local)}, model: `{"legs":true}`}, flow: local, cause: "changed"},
+		"a changed copy":                  {site: site{deployed: deployed{changed(local)}, model: withLegs}, flow: local, cause: "changed"},
 		"a changed copy of another flow":  {site: site{deployed: deployed{builtIn(local), changed(scheme)}}, flow: local},
 		"a changed copy of a called flow": {site: site{deployed: deployed{builtIn(scheme), changed(lookup)}}, flow: scheme, cause: lookup},
-		"a stored model without legs":     {site: site{deployed: deployed{builtIn(local)}, model: `{"legs":false}`}, flow: local, cause: "so far"},
+		"a stored model without legs":     {site: site{deployed: deployed{builtIn(local)}, model: withoutLegs}, flow: local, cause: "so far"},
 		"outside workers":                 {site: site{deployed: deployed{builtIn(local)}}, flow: local, byRoles: true, cause: "role"},
-		"separate connectors with legs":   {site: site{deployed: deployed{builtIn(local)}, model: `{"legs":true}`}, flow: local, byRoles: true},
+		"separate connectors with legs":   {site: site{deployed: deployed{builtIn(local)}, model: withLegs}, flow: local, byRoles: true},
 	} {
 		d := FormerDefault{Tenant: "greenbank", Purpose: "payment-transfer", Flow: c.flow, ByRoles: c.byRoles}
 		err := c.site.watch().Check(t.Context(), d)

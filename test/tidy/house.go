@@ -81,9 +81,9 @@ type Rule struct {
 func Rules() []Rule {
 	return []Rule{
 		{"imports", checkImports},
-		{"legacy", checkLegacy},
-		{"legacy-files", checkLegacyFiles},
-		{"forwarding", checkForwarding},
+		{"direction", checkDirection},
+		{"observer", checkObserver},
+		{"importable", checkImportable},
 		{"public-types", checkPublicTypes},
 		{"cgo", checkCgo},
 		{"pure", checkPure},

@@ -136,7 +136,7 @@ type systemsByTenant = func(tenant string) (ams.System, bool)
 // openAccountSystems opens the account systems of all tenants, in dev with fault injection.
 func openAccountSystems(h *Host) (systemsByTenant, error) {
 	return perTenant(h.Hub.Tenants, func(t config.Tenant) (ams.System, error) {
-		memos := admitted.Routed{Otherwise: legacyNotes(h, t.ID)}
+		memos := admitted.Routed{Otherwise: observedNotes(h, t.ID)}
 		system, err := openAccountSystem(h.node, t, memos, h.ledgers[t.ID])
 		if err != nil {
 			return nil, fmt.Errorf("accountSystem: %w", err)
@@ -181,7 +181,7 @@ func accountSystemSettings(n *node, t config.Tenant) (map[string]any, error) {
 	return resolveSecrets(context.Background(), n.Loaded, settings)
 }
 
-// accountSystemHandlers serve the money tasks and the released account-system jobs of all tenants.
+// accountSystemHandlers serve the money tasks and the ams.* jobs of all tenants.
 func accountSystemHandlers(h *Host) ([]sdk.Handler, error) {
 	readable, err := readableSystems(h)
 	if err != nil {
@@ -191,7 +191,7 @@ func accountSystemHandlers(h *Host) ([]sdk.Handler, error) {
 	if err != nil {
 		return nil, err
 	}
-	return append(legacyHandlers(fenced(h, readable), tenantIDs(h.Hub.Tenants)...), steps...), nil
+	return append(amsJobHandlers(fenced(h, readable), tenantIDs(h.Hub.Tenants)...), steps...), nil
 }
 
 // executorHandlers serve the money tasks of all tenants.

@@ -98,7 +98,7 @@ func startPayments(h *Host, gateway *ownGateway, store *ops.Store) (*paymentPart
 	}
 	p.callbacks = append(append(p.callbacks, railPaths...), inbox.PeerPath)
 	if store != nil { // the store lists the payments to check
-		sweepLegacyPayments(h, store)
+		sweepObservedPayments(h, store)
 	}
 	return p, serveStarts(h, models)
 }

@@ -12,15 +12,15 @@ import (
 	"github.com/payhub/payhub/hub/internal/records/restored"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment"
-	"github.com/payhub/payhub/internal/phee/jobs" //lint:ignore SA1019 Flows without legs need these jobs.
+	"github.com/payhub/payhub/internal/phee/jobs"
 	"github.com/payhub/payhub/internal/phee/notes"
 	"github.com/payhub/payhub/internal/phee/observer"
 	"github.com/payhub/payhub/internal/phee/watch"
 	"github.com/payhub/payhub/internal/platform/periodic"
 )
 
-// legacyNotes is where a tenant's adapter records its intents for the payments without legs.
-func legacyNotes(h *Host, tenantID string) guard.Notes {
+// observedNotes is where a tenant's adapter records its intents for the payments without legs.
+func observedNotes(h *Host, tenantID string) guard.Notes {
 	var tenants []notes.Tenant
 	for _, t := range h.Hub.Tenants {
 		tenants = append(tenants, notes.Tenant{ID: t.ID, OverScheme: t.Scheme == tenant.SchemeMojaloop})
@@ -28,13 +28,13 @@ func legacyNotes(h *Host, tenantID string) guard.Notes {
 	return notes.InJournals(h.Client, tenantID, tenants, api.TransferAPIs())
 }
 
-// sweepLegacyPayments watches for payments without legs that have stalled.
-func sweepLegacyPayments(h *Host, store *ops.Store) {
+// sweepObservedPayments watches for payments without legs that have stalled.
+func sweepObservedPayments(h *Host, store *ops.Store) {
 	hasStalled := func(ctx context.Context, p *payment.Payment, instance int64, since time.Time) (bool, error) {
 		wait, err := store.WaitOf(ctx, p, instance)
 		return wait.HasStalled(since.UnixMilli()), err
 	}
-	h.startJob(periodic.LegacySweep, watch.Sweep(h.Client, store, h.Hub.StallTimeout, hasStalled))
+	h.startJob(periodic.ObservedSweep, watch.Sweep(h.Client, store, h.Hub.StallTimeout, hasStalled))
 }
 
 // awaitRecovery keeps a restored flow without legs from paying through a connector, because it may have been cancelled after the backup.
@@ -64,9 +64,9 @@ func awaitRecovery(h *Host, handlers []sdk.Handler) []sdk.Handler {
 	return guarded
 }
 
-// legacyHandlers serves the ams.* jobs, with a health check for each tenant.
-func legacyHandlers(systems jobs.Systems, tenants ...string) []sdk.Handler {
-	handlers := jobs.Handlers(systems) //lint:ignore SA1019 Deployed flows without legs still need these jobs.
+// amsJobHandlers serves the ams.* jobs, with a health check for each tenant.
+func amsJobHandlers(systems jobs.Systems, tenants ...string) []sdk.Handler {
+	handlers := jobs.Handlers(systems)
 	for i, handler := range handlers {
 		handlers[i] = handler.With(jobs.Reads(systems, tenants...)...)
 	}

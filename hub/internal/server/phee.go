@@ -41,7 +41,6 @@ func openPhee(h *Host, tenants []config.Tenant) (c Scheme, err error) {
 		return c, err
 	case len(participants) > 0:
 		parts.Scheme = scheme.Confirming{Scheme: scheme.New(participants, h.Client, time.Now), Log: h.Client}
-		//lint:ignore SA1019 Payment Hub EE's flows have no legs.
 		parts.Outcome = adapter.NewOutcomes(participants, h.Client, api.TransferAPIs()...).Query
 	case h.dev:
 		parts.Scheme = switchsim.New(parts.Inbound, directory(parts.Tenants, parts.Systems))

@@ -17,8 +17,8 @@ import (
 
 const gsmaCallbacks = "/gsma/callbacks"
 
-// openGSMA serves the built-in flows that pay through a GSMA provider. A callback about any other payment goes to Payment Hub EE's flows.
-// The host opens the tenants' clients, because phee and the reaper share them.
+// openGSMA serves the retired flow and its copies, which pay through a GSMA provider. A callback about any other payment goes to
+// Payment Hub EE's flows. The host opens the tenants' clients, because phee and the reaper share them.
 func openGSMA(h *Host, _ []config.Tenant) (Scheme, error) {
 	wallets, err := h.wallets()
 	if err != nil || !h.HasRole("connectors") {

@@ -12,7 +12,7 @@ import (
 
 const mpesaCallbacks = "/mpesa/callbacks"
 
-// openMPESA serves the built-in flow that collects through M-PESA. A callback about any other payment goes to Payment Hub EE's flows.
+// openMPESA serves the retired flow that collects through M-PESA. A callback about any other payment goes to Payment Hub EE's flows.
 func openMPESA(h *Host, _ []config.Tenant) (Scheme, error) {
 	if !h.HasRole("connectors") {
 		return Scheme{}, nil

@@ -11,7 +11,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/records/restored"
 	"github.com/payhub/payhub/internal/phee/gsma"
-	"github.com/payhub/payhub/internal/phee/jobs" //lint:ignore SA1019 Flows without legs need these jobs.
+	"github.com/payhub/payhub/internal/phee/jobs"
 	"github.com/payhub/payhub/internal/phee/reaper"
 	"github.com/payhub/payhub/internal/phee/watch"
 )
@@ -38,7 +38,6 @@ func startReaper(ctx context.Context, h *Host) error {
 		}
 	}
 	scheme := carriers(n.Hub.Tenants, gsma.Connector{Providers: wallets, Engine: client}, reaper.Recorded(client, api.TransferAPIs()...), reaper.LocalScheme(systems))
-	//lint:ignore SA1019 Deployed flows without legs still need these jobs.
 	handlers := reaper.Handlers(reaper.Options{
 		Systems: systems, Engine: client, Log: n.log, Payments: reaper.Lookups(client, api.TransferAPIs()...),
 		Scheme:   watch.Decided(scheme, client, api.TransferAPIs()...),
@@ -62,10 +61,8 @@ func fenced(h *Host, systems jobs.Systems) jobs.Systems {
 		}
 		participants[id] = p
 	}
-	//lint:ignore SA1019 Deployed flows without legs still need it.
 	outcomes := mojaloop.NewOutcomes(participants, client, api.TransferAPIs()...)
 	systems = watch.RejectReusedKeys(systems, client, n.Engine.Idempotency.Retention, time.Now, api.TransferAPIs()...)
-	//lint:ignore SA1019 Deployed flows without legs still need this check.
 	systems = jobs.WithinTerms(systems, client, api.TransferAPIs()...)
 	systems = watch.AwaitRecovery(systems, restored.NewBarrier(client).Check)
 	systems = reaper.FenceBeforeRelease(systems, client, outcomes.Query, api.TransferAPIs()...)

@@ -28,7 +28,7 @@ var BuiltinConnectors = []BuiltinConnector{
 		}
 		return accountSystemHandlers(h)
 	}, func() []sdk.Handler {
-		return legacyHandlers(nil)
+		return amsJobHandlers(nil)
 	}},
 	{"general", "HTTP calls, webhooks and e-mail", func(_ context.Context, h *Host) ([]sdk.Handler, error) {
 		return generalHandlers(h)

@@ -2,7 +2,7 @@ package ams
 
 import (
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/internal/phee/jobs" //lint:ignore SA1019 Flows without legs need these jobs.
+	"github.com/payhub/payhub/internal/phee/jobs"
 )
 
 // PayeeCommitTransfer serves payee-commit-transfer-{dfsp}: credit the payee of a scheme's transfer, if it is of the amount

@@ -3,7 +3,7 @@ package ams
 import (
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/internal/phee/jobs" //lint:ignore SA1019 Flows without legs need these jobs.
+	"github.com/payhub/payhub/internal/phee/jobs"
 )
 
 // PayeeLoanTransfer serves payee-loan-transfer-{dfsp}: pay back the loan whose number account-identifier found. Where the account system

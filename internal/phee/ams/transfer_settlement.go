@@ -2,7 +2,7 @@ package ams
 
 import (
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/internal/phee/jobs" //lint:ignore SA1019 Flows without legs need these jobs.
+	"github.com/payhub/payhub/internal/phee/jobs"
 )
 
 // TransferSettlement serves transfer-settlement and transfer-settlement-paygops: put what was collected on the account. The amount is

@@ -11,7 +11,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/internal/phee/late" //lint:ignore SA1019 This code reads flows without legs.
+	"github.com/payhub/payhub/internal/phee/late"
 	"github.com/payhub/payhub/internal/phee/observer"
 )
 

@@ -5,8 +5,6 @@
 // no trustworthy answer comes, the system is asked for the status of that key before anything is sent again; what is still not
 // known then is answered as unknown, for the flow to find out. What was never sent is tried again. What was refused is an
 // ordinary answer, for the flow to branch on.
-//
-// Deprecated: Only flows without legs need this. Write a flow with money tasks, for which the hub calls each [ams.System] itself.
 package jobs
 
 import (
@@ -31,8 +29,6 @@ type Systems func(tenant string) (ams.System, bool)
 const lease = 8 * time.Second
 
 // Handlers serves every job type of the vocabulary for the tenants of systems.
-//
-// Deprecated: These jobs serve flows without legs. Write a flow with money tasks, for which the hub calls each [ams.System] itself.
 func Handlers(systems Systems) []sdk.Handler {
 	handlers := []sdk.Handler{
 		Lookup(systems), Quote(systems), Hold(systems), Credit(systems), Book(systems), Release(systems), Reverse(systems), Status(systems),

@@ -46,7 +46,7 @@ func Lookup(systems Systems) sdk.Handler {
 	}, sdk.Lease(lease), sdk.Urgent())
 }
 
-// lookupResult extends the released type, which must stay comparable.
+// lookupResult extends the contract's type, which must stay comparable.
 type lookupResult struct {
 	contract.LookupResult
 	Attributes map[string]string `json:"attributes,omitempty" doc:"what the tenant shows of the account, such as the amount due"`

@@ -18,8 +18,6 @@ import (
 // WithinTerms returns systems that reject the credit of a running payment if it is more than the payment's amount, if less than that
 // is held, or if an account is not its party's. The credit is the step that a flow cannot take back, so one lookup before it protects the
 // whole payment. Payments are looked up under apis; one without a journal or with a currency exchange is not checked.
-//
-// Deprecated: Only flows without legs need this. Write a flow with money tasks, whose operations the hub admits itself.
 func WithinTerms(systems Systems, engine current.Engine, apis ...string) Systems {
 	return func(tenant string) (ams.System, bool) {
 		system, known := systems(tenant)

@@ -1,7 +1,5 @@
 // Package late reads what became of a payment after its flow had ended. That is in other instances of the engine: the check of its hold, a
 // message that came late, and the flow that made the books agree. Callers, refunds and schemes are all told by this one reading.
-//
-// Deprecated: Only flows without legs need this. Read a payment's status with GET /channel/transfer/{transactionId}.
 package late
 
 import (

@@ -11,7 +11,7 @@ import (
 	"github.com/payhub/payhub/internal/payment"
 )
 
-// Carried is the journal that a job of a released flow carries.
+// Carried is the journal that a job of a flow without legs carries.
 type Carried struct {
 	Owner   int64           `json:"owner"`
 	Entries []payment.Entry `json:"entries"`

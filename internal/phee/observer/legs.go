@@ -5,7 +5,7 @@ import (
 	"github.com/payhub/payhub/internal/payment"
 )
 
-// aroundLegs lets the released flows, such as those of requests and refunds, read the terms and the status of a payment with legs.
+// aroundLegs lets flows without legs, such as those of requests and refunds, read the terms and the status of a payment with legs.
 // It has no intents and no results, so that none of their mechanisms acts on it.
 func aroundLegs(p *payment.Payment) *Payment {
 	t := p.Terms

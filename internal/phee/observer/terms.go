@@ -1,4 +1,4 @@
-// Package observer reads the payments of released flows, whose journal only observes the flow. It infers their status from the results
+// Package observer reads the payments of flows without legs, whose journal only observes the flow. It infers their status from the results
 // of jobs and from variables. Payments with legs are in package payment, and package journal is the entrance to both.
 //
 // The hub starts such a payment with the journal of [Terms.Journal]. The engine then appends an entry for every money job, result,

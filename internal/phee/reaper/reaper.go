@@ -17,7 +17,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/phee/current"
-	"github.com/payhub/payhub/internal/phee/jobs" //lint:ignore SA1019 Flows without legs need these jobs.
+	"github.com/payhub/payhub/internal/phee/jobs"
 	"github.com/payhub/payhub/internal/phee/observer"
 )
 
@@ -56,8 +56,6 @@ const (
 )
 
 // Handlers serves the reaper's job types.
-//
-// Deprecated: Only flows without legs leave holds to these jobs. Write a flow with money tasks, whose holds the hub ends itself.
 func Handlers(options Options) []sdk.Handler {
 	if options.Now == nil {
 		options.Now = time.Now

@@ -18,6 +18,7 @@ import (
 // Log starts and finds instances; *sdk.Client is one.
 type Log interface {
 	adapter.Engine
+	adapter.Keys
 	Binder
 }
 

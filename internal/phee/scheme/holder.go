@@ -14,13 +14,9 @@ import (
 func (s *Scheme) checkPayeeDFSP(ctx context.Context, p *adapter.Participant, r mojaloop.QuoteRequest) error {
 	wanted := r.Payee.FSP
 	if wanted == "" {
-		keys, able := s.engine.(adapter.Keys)
-		if !able {
-			return nil
-		}
 		found := r.Payee
 		found.FSP = r.To
-		holder, err := p.ConfirmHolder(ctx, keys, found, r.InstanceKey)
+		holder, err := p.ConfirmHolder(ctx, s.engine, found, r.InstanceKey)
 		if err != nil {
 			return err
 		}

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 
-	adapter "github.com/payhub/payhub/adapters/mojaloop"
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
@@ -27,16 +26,13 @@ func (e *Engine) matchRequest(ctx context.Context, tenant, quoteID string) (code
 	}
 	_ = json.Unmarshal(view.Variables, &v) // an unreadable quote names no request
 	quote := v.Quote.Value
-	keys, binds := e.Log.(adapter.Keys)
 	switch {
 	case quote.TransactionRequestID == "" && quote.TransactionType.Initiator != "PAYEE":
 		return "", nil
 	case view.Ended: // it would block the request without ever paying it
 		return fspiop.CodeQuoteExpired, nil
-	case !binds:
-		return "", sdk.ErrNotSupported
 	}
-	if fits, err := e.participant.PaysRequest(ctx, keys, quote, view.Key); fits || err != nil {
+	if fits, err := e.participant.PaysRequest(ctx, e.Log, quote, view.Key); fits || err != nil {
 		return "", err
 	}
 	return fspiop.CodeValidation, nil

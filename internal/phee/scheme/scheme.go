@@ -26,14 +26,14 @@ type Binder interface {
 // Scheme is mojaloop.Scheme over real participants.
 type Scheme struct {
 	all    adapter.Participants
-	engine Binder
+	engine Log
 	now    func() time.Time
 }
 
 var _ mojaloop.Scheme = (*Scheme)(nil)
 
 // New makes the scheme of some participants.
-func New(all adapter.Participants, engine Binder, now func() time.Time) *Scheme {
+func New(all adapter.Participants, engine Log, now func() time.Time) *Scheme {
 	return &Scheme{all: all, engine: engine, now: now}
 }
 
@@ -75,8 +75,8 @@ func (s *Scheme) RequestParty(ctx context.Context, r mojaloop.PartyRequest) erro
 	if _, err := s.engine.BindShared(ctx, waitKey(r.Tenant, partyName(r.Party), s.now()), r.InstanceKey); err != nil {
 		return err
 	}
-	if keys, able := s.engine.(adapter.Keys); able && r.Party.FSP != "" {
-		if err := p.RecordLookup(ctx, keys, r.Party, r.InstanceKey); err != nil {
+	if r.Party.FSP != "" {
+		if err := p.RecordLookup(ctx, s.engine, r.Party); err != nil {
 			return err
 		}
 	}

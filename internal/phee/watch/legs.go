@@ -11,7 +11,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/payment/entry"
 	"github.com/payhub/payhub/internal/phee/current"
-	"github.com/payhub/payhub/internal/phee/jobs" //lint:ignore SA1019 Flows without legs need these jobs.
+	"github.com/payhub/payhub/internal/phee/jobs"
 )
 
 // ProtectLegs returns systems that reject the release or reversal of an operation that belongs to a payment with legs. It would change

@@ -6,7 +6,7 @@ import (
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/internal/phee/jobs" //lint:ignore SA1019 Flows without legs need these jobs.
+	"github.com/payhub/payhub/internal/phee/jobs"
 	"github.com/payhub/payhub/internal/phee/observer"
 )
 

@@ -63,7 +63,7 @@ var (
 		Deletes: "its record of notices about work that was closed an hour ago",
 	})
 	WaitingReturns    = declare(Job{Name: "waiting-returns", Interval: time.Minute, Deadline: 5 * time.Minute, RunsAtStart: true})
-	LegacySweep       = declare(Job{Name: "legacy-payment-sweep", Interval: 5 * time.Second, Deadline: time.Hour})
+	ObservedSweep     = declare(Job{Name: "legacy-payment-sweep", Interval: 5 * time.Second, Deadline: time.Hour})
 	ReplicaComparison = declare(Job{Name: "replica-comparison", Interval: time.Minute, Deadline: 30 * time.Minute})
 	DiskSpace         = declare(Job{
 		Name: "disk-space", Interval: 10 * time.Second, Deadline: time.Minute, RunsAtStart: true,

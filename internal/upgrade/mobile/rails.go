@@ -16,7 +16,7 @@ type Inbox interface {
 	Receive(ctx context.Context, in contract.Inbound) (contract.Receipt, error)
 }
 
-// Rails serves the jobs and callbacks of the built-in mobile money flows.
+// Rails serves the jobs and callbacks of the retired mobile money flows.
 type Rails struct {
 	// Wallets and MPESA return a tenant's provider, and false if it has none.
 	Wallets func(tenant string) (Wallets, bool)

@@ -62,7 +62,7 @@ func newPaymentMetrics(t *Telemetry) (*paymentMetrics, error) {
 }
 
 // committed observes a committed batch. A payment begins with the record of its idempotency key. One with legs ends when it first
-// becomes final, and one of a released flow ends with that flow.
+// becomes final, and one of a flow without legs ends with that flow.
 func (m *paymentMetrics) committed(records []record.Record) {
 	var ending *journal.Follower // the END entry of a journal comes right before the end of its idempotency key
 	var endingHasLegs bool

@@ -1,2 +1,2 @@
 // Package common says nothing.
-package common // offends: names
+package common // offends: names importable

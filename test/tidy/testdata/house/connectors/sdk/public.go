@@ -10,8 +10,3 @@ type Sender struct {
 
 // Send cannot be called by an outsider.
 func Send(f wire.Frame) {} // offends: public-types
-
-// Post is released.
-//
-// Deprecated: It names an internal type.
-func Post(f wire.Frame) {}

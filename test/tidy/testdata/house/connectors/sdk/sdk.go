@@ -1,4 +1,4 @@
-// Package sdk leads to the legacy boundary.
+// Package sdk leads to the observer.
 package sdk
 
-import _ "github.com/payhub/payhub/internal/legacy" // offends: imports legacy-files
+import _ "github.com/payhub/payhub/internal/phee/observer" // offends: imports

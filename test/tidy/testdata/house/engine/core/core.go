@@ -1,4 +1,4 @@
-package core // offends: documented
+package core // offends: documented direction importable
 
 import (
 	_ "github.com/payhub/payhub/engine/record"

@@ -1,8 +1,8 @@
 // Package api holds money as floats.
-package api
+package api // offends: importable
 
 import (
-	_ "github.com/payhub/payhub/engine/storage" // offends: imports
+	_ "github.com/payhub/payhub/engine/gateway" // offends: imports
 )
 
 // Transfer is a payment.

@@ -1,4 +1,4 @@
-// Package executor depends on package legacy through an import that the table allows.
-package executor // offends: legacy
+// Package executor depends on package observer through an import that the table allows.
+package executor // offends: observer
 
 import _ "github.com/payhub/payhub/connectors/sdk"

@@ -1,2 +1,0 @@
-// Package operations only forwards.
-package operations

@@ -1,2 +1,0 @@
-// Package legacy infers.
-package legacy

@@ -1,0 +1,2 @@
+// Package observer infers.
+package observer
