@@ -10,8 +10,8 @@ import (
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/server/simulator"
 	pheegsma "github.com/payhub/payhub/internal/phee/gsma"
+	"github.com/payhub/payhub/internal/phee/mobile"
 	"github.com/payhub/payhub/internal/platform/oauth"
-	"github.com/payhub/payhub/internal/upgrade/mobile"
 	"golang.org/x/oauth2/clientcredentials"
 )
 

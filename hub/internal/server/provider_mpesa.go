@@ -6,8 +6,8 @@ import (
 	"github.com/payhub/payhub/connectors/mpesa"
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/server/simulator"
+	"github.com/payhub/payhub/internal/phee/mobile"
 	pheempesa "github.com/payhub/payhub/internal/phee/mpesa"
-	"github.com/payhub/payhub/internal/upgrade/mobile"
 )
 
 const mpesaCallbacks = "/mpesa/callbacks"

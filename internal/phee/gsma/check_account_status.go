@@ -5,8 +5,8 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/phee/mobile"
 	"github.com/payhub/payhub/internal/phee/shape"
-	"github.com/payhub/payhub/internal/upgrade/mobile"
 )
 
 // CheckAccountStatus serves checkAccountStatus: does the payee's account take transactions? The answer goes to the flow as message

@@ -8,9 +8,9 @@ import (
 
 	"github.com/payhub/payhub/connectors/gsma"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/phee/mobile"
 	"github.com/payhub/payhub/internal/phee/sendings"
 	"github.com/payhub/payhub/internal/phee/shape"
-	"github.com/payhub/payhub/internal/upgrade/mobile"
 )
 
 // Provider is a mobile money provider; *gsma.Client is one.

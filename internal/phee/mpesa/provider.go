@@ -7,9 +7,9 @@ import (
 
 	"github.com/payhub/payhub/connectors/mpesa"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/phee/mobile"
 	"github.com/payhub/payhub/internal/phee/sendings"
 	"github.com/payhub/payhub/internal/phee/shape"
-	"github.com/payhub/payhub/internal/upgrade/mobile"
 )
 
 // Provider is M-PESA for one business; *mpesa.Client is one.
