@@ -10,7 +10,7 @@ import (
 
 func TestDocsRulesFindWhatIsMissing(t *testing.T) {
 	house := &House{Root: t.TempDir(), Packages: []*Package{
-		{Path: "hub", Files: []*File{{Path: "hub/hub.go"}}}, {Path: "hub/internal/clients/api"}, {Path: "hub/new"}, {Path: "test/suite"},
+		{Path: "hub", Files: []*File{{Path: "hub/hub.go"}}}, {Path: "hub/api"}, {Path: "hub/new"}, {Path: "test/suite"},
 	}}
 	for name, text := range map[string]string{
 		indexPage:            "[a](contributing/packages.md#packages), [b](adr/README.md), [older flows](guides/a.md)",

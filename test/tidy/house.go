@@ -88,6 +88,7 @@ func Rules() []Rule {
 		{"cgo", checkCgo},
 		{"pure", checkPure},
 		{"names", checkNames},
+		{"file-names", checkFileNames},
 		{"documented", checkDocumented},
 		{"file-length", checkFileLength},
 		{"function-length", checkFunctionLength},

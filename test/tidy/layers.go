@@ -22,8 +22,12 @@ const platform = "internal/platform"
 
 // belowHub is what the hub is built on. Of the engine it has only the protocol and the records.
 var belowHub = []string{
-	"adapters", "connectors", "engine/enginepb", "engine/gatewaypb", "engine/record", "flows", "internal/phee/observer", "internal/payment",
+	"adapters", "connectors", "engine/enginepb", "engine/gatewaypb", "engine/record", "flows",
+	"internal/callback", "internal/payment", "internal/phee", "internal/wire",
 }
+
+// observed is what reads the payments of flows without legs. The other packages of internal/phee are workers.
+var observed = []string{"internal/phee/current", "internal/phee/late", "internal/phee/observer"}
 
 // hubFolders are the folders of hub/internal, from the lowest to the highest.
 var hubFolders = []string{
@@ -32,7 +36,7 @@ var hubFolders = []string{
 
 // hubFolder returns the row of a folder of hub/internal. It may import the folders below it, and some further packages.
 func hubFolder(name string, further ...string) layer {
-	allows := slices.Concat(belowHub, []string{"hub/internal/config/tenant", "internal/ops"}, further)
+	allows := slices.Concat(belowHub, []string{"internal/ops"}, further)
 	for _, lower := range hubFolders[:slices.Index(hubFolders, name)] {
 		allows = append(allows, "hub/internal/"+lower)
 	}
@@ -41,7 +45,7 @@ func hubFolder(name string, further ...string) layer {
 
 // cliPackage returns the row of a package of the command line. It may import what is below the command line, and the named siblings.
 func cliPackage(name string, siblings ...string) layer {
-	row := hubFolder("cli", "engine", "exporter", "internal", "hub/internal/clients/api", "hub/internal/orders/batch", "hub/internal/orders/inbox", "internal/sim")
+	row := hubFolder("cli", "engine", "exporter", "internal")
 	for _, sibling := range siblings {
 		row.allows = append(row.allows, row.path+"/"+sibling)
 	}
@@ -64,38 +68,51 @@ var layers = []layer{
 	{"engine/internal/apply", []string{"engine/record", "engine/state", "engine/bpmn"}},
 	{"engine/internal/step", []string{"engine/record", "engine/state", "engine/internal/apply", "engine/bpmn", "engine/feel"}},
 	{"engine/element", []string{"engine/internal/step", "engine/record", "engine/bpmn", "engine/feel", "engine/dmn", "engine/state"}},
-	{"engine/internal/process", []string{"engine/element", "engine/internal/step", "engine/record", "engine/bpmn", "engine/feel", "engine/dmn", "engine/state"}},
-	{"engine/core", []string{"engine/internal/process", "engine/internal/apply", "engine/internal/step", "engine/state", "engine/record", "engine/feel"}},
+	{"engine/internal/process", []string{
+		"engine/element", "engine/internal/step", "engine/record", "engine/bpmn", "engine/feel", "engine/dmn", "engine/state",
+		"engine/dataformat",
+	}},
+	{"engine/core", []string{
+		"engine/internal/process", "engine/internal/apply", "engine/internal/step", "engine/state", "engine/record", "engine/feel",
+		"engine/dataformat",
+	}},
+	{"engine/internal/gatewaytest", []string{"engine"}},
+	{"engine/internal/statetest", []string{"engine/record", "engine/state"}},
+	{"engine/internal/storetest", []string{"engine/backup"}},
 	{"engine/coretest", []string{"engine"}},
 	{"engine/internal/delivery", []string{"engine/record"}},
 	{"engine/internal/steady", nil},
 	{"engine/internal/sim", []string{
-		"engine/core", "engine/state", "engine/record", "engine/internal/delivery", "engine/export", "engine/internal/steady", "engine/cluster/placement",
-		"engine/dataformat",
+		"engine/core", "engine/state", "engine/record", "engine/internal/delivery", "engine/export", "engine/internal/steady",
+		"engine/cluster/placement", "engine/dataformat",
 	}},
 	{"engine/internal/sim/check", []string{"engine/record"}},
 	{"engine/internal/sim/workload", []string{
-		"engine/record", "engine/internal/sim/check", "flows", "flows/contract", "internal/payment", "internal/testkit/retiredflows",
+		"engine/record", "engine/internal/sim/check", "flows", "internal/payment", "internal/testkit/retiredflows",
 	}},
 	{"engine/export", []string{"engine/record", "internal/platform/retry"}},
 	{"engine/partition", []string{
-		"engine/core", "engine/export", "engine/record", "engine/state", "engine/internal/steady", "internal/platform/gather",
+		"engine/core", "engine/export", "engine/record", "engine/state", "engine/internal/steady", "engine/dataformat",
+		"internal/platform/gather",
 	}},
 	{"engine/internal/modelcache", []string{"engine/bpmn"}},
 	{"engine/meter", []string{"engine/record"}},
 	{"engine/internal/storage", []string{"engine/record", "engine/state"}},
 	{"engine/raftlog", []string{
-		"engine/partition", "engine/internal/storage", "engine/record", "engine/state", "engine/dataformat", "internal/platform/atomicfile",
-		"internal/platform/retry",
+		"engine/partition", "engine/internal/storage", "engine/record", "engine/state", "engine/dataformat",
+		"internal/platform/atomicfile", "internal/platform/retry",
 	}},
 	{"engine/cluster/link", []string{"internal/platform/certificate", "internal/platform/network"}},
 	{"engine/cluster/gossip", []string{"internal/platform/atomicfile", "internal/platform/network"}},
 	{"engine/cluster/placement", []string{"engine/dataformat"}},
-	{"engine/cluster", []string{"engine/partition", "engine/record", "engine/internal/delivery", "engine/internal/nodepb", "internal/platform/retry"}},
+	{"engine/cluster", []string{
+		"engine/partition", "engine/record", "engine/internal/delivery", "engine/internal/nodepb", "internal/platform/retry",
+	}},
 	{"engine/backup", []string{"engine/raftlog", "engine/cluster/placement", "engine/dataformat", "internal/platform/network"}},
 	{"engine/node", []string{
-		"engine/backup", "engine/cluster", "engine/raftlog", "engine/internal/storage", "engine/partition", "engine/export", "engine/core",
-		"engine/state", "engine/record", "engine/internal/delivery", "engine/dataformat", "engine/internal/nodepb", "engine/internal/modelcache",
+		"engine/backup", "engine/cluster", "engine/raftlog", "engine/partition", "engine/export", "engine/core", "engine/state",
+		"engine/record", "engine/dataformat",
+		"engine/internal/delivery", "engine/internal/modelcache", "engine/internal/nodepb", "engine/internal/storage",
 		"internal/platform/atomicfile", "internal/platform/certificate", "internal/platform/periodic", "internal/platform/retry",
 	}},
 	{"engine/gateway/actuator", []string{"engine/backup", "engine/node", "engine/cluster/placement"}},
@@ -110,39 +127,41 @@ var layers = []layer{
 	{"internal/auth", []string{"engine/gateway", "engine/gatewaypb", "engine/enginepb", "flows/contract"}},
 	{"flows", nil},
 	{"flows/contract", nil},
-	{"internal/phee/late", []string{"connectors/sdk", "flows/contract", "internal/phee/observer", "internal/payment/entry"}},
 	{"connectors", []string{"flows"}},
 	{"connectors/client", nil},
 	{"connectors/sdk", []string{"engine/gatewaypb", "engine/enginepb", "engine/feel"}},
 	{"connectors/sdktest", []string{"connectors/sdk", "engine/gatewaypb", "engine/enginepb"}},
 	{"connectors/rail", []string{"internal/wire", "connectors", "flows/contract"}},
 	{"connectors/rail/iso20022", []string{"connectors", "flows/contract", "internal/payment/rowmatch"}},
-	{"internal/sim/mpesasim", []string{"internal/sim/darajasim"}},
-	{"internal/phee", []string{"adapters", "connectors", "flows/contract", "internal/phee/observer"}},
+	{"internal/wire", []string{"connectors/sdk", "flows/contract"}},
+	{"internal/callback", []string{"connectors/sdk", "flows/contract"}},
 	{"internal/payment/.", []string{"engine/record", "flows/contract"}}, // the pure model alone
 	{"internal/payment/lineage", []string{"flows/contract", "internal/payment/."}},
-	{"internal/payment", []string{"adapters/ams", "connectors/sdk", "engine/enginepb", "engine/record", "flows/contract", "internal/phee/observer"}},
+	{"internal/payment", slices.Concat(observed, []string{
+		"adapters/ams", "connectors/sdk", "engine/enginepb", "engine/record", "flows/contract",
+	})},
 	{"internal/payment/rowmatch", []string{"connectors/rail", "flows/contract"}},
-	{"internal/phee/observer", slices.Concat(belowHub, []string{"internal/ops", "internal/callback"})},
+	{"internal/phee", belowHub},
+	{"internal/phee/watch", slices.Concat(belowHub, []string{"internal/ops"})},
 	{"internal/ops", belowHub},
-	{"adapters", []string{"connectors/rail", "connectors/sdk", "flows", "internal/phee/observer", "internal/payment"}},
+	{"internal/ops/opsstore", []string{"engine/export", "engine/record", "flows/contract", "internal/ops", "internal/payment"}},
+	{"internal/upgrade", []string{"connectors/sdk", "engine/enginepb", "flows"}},
+	{"adapters", slices.Concat(observed, []string{"connectors/rail", "connectors/sdk", "flows", "internal/payment", "internal/wire"})},
 	{"exporter", []string{"engine/export", "engine/record", "flows/contract", "internal/payment"}},
-	{"internal/ops/opsstore", []string{"engine/export", "engine/record", "flows/contract", "hub/ops", "internal/payment"}},
-	{"hub", slices.Concat(belowHub, []string{"engine/gateway/rest", "exporter/audit", "internal/auth", "internal/ops"})},
-	hubFolder("config", "engine", "exporter", "internal/auth"),
+	{"hub", slices.Concat(belowHub, []string{"exporter/audit"})},
+	hubFolder("config", "engine", "exporter", "internal/auth", "internal/upgrade"),
 	hubFolder("records", "engine/bpmn", "engine/feel", "internal/auth"),
 	hubFolder("rules", "engine/feel"),
 	hubFolder("execution"),
-	hubFolder("orders", "hub/internal/orders/batch", "internal/callback", "internal/auth"),
+	hubFolder("orders", "internal/auth"),
 	{"hub/internal/orders/jsonbody", []string{"hub/internal/orders/intake"}},
 	hubFolder("books"),
-	hubFolder("clients", "hub/internal/orders/batch", "internal/callback", "internal/platform/signature", "internal/auth"),
+	hubFolder("clients", "internal/auth"),
 	hubFolder("authoring", "engine"),
-	{"hub/internal/authoring/lint", []string{"connectors", "engine/bpmn", "engine/dmn", "flows", "hub/internal/authoring"}},
-	hubFolder("operators", "engine/gateway/rest", "exporter/audit", "hub/internal/clients/api", "hub/internal/orders/batch", "internal/callback", "hub/internal/orders/inbox", "internal/auth"),
+	{"hub/internal/authoring/lint", []string{"connectors", "engine/bpmn", "engine/dmn", "flows", "hub/internal/authoring", "internal/phee"}},
+	hubFolder("operators", "engine/gateway/rest", "exporter/audit", "internal/auth"),
 	{"hub/internal/operators/action/migration", []string{"engine/bpmn", "engine/element", "engine/record", "internal/ops"}},
-	hubFolder("server", "engine", "exporter", "internal", "hub/internal/clients/api", "hub/internal/orders/batch", "internal/callback", "hub/internal/operators/console", "hub/internal/orders/inbox",
-		"hub/internal/operators/enginequery", "hub/internal/orders/request", "internal/platform/signature", "internal/sim"),
+	hubFolder("server", "engine", "exporter", "internal"),
 	{"hub/internal/cli", []string{everything}},
 	cliPackage("kit", "actiontext"),
 	cliPackage("payments", "kit", "actiontext"),
@@ -150,8 +169,8 @@ var layers = []layer{
 	cliPackage("develop", "kit", "payments", "flowtest", "scaffold"),
 	cliPackage("nodes", "kit", "develop", "install"),
 	cliPackage("backups", "kit", "nodes"),
-	{"internal/sim", slices.Concat(belowHub, []string{"internal/sim"})},
-	{"internal/testkit", []string{"connectors/sdk", "hub", "internal/ops"}},
+	{"internal/sim", belowHub},
+	{"internal/testkit", slices.Concat(belowHub, []string{"engine/export", "exporter/audit", "hub", "internal/ops", "internal/sim"})},
 	{"cmd", []string{everything}},
 	{"examples", []string{"hub", "adapters", "connectors", "exporter", "flows"}},
 	{"test", []string{everything}},

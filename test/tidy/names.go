@@ -5,6 +5,7 @@ import (
 	"go/ast"
 	"go/token"
 	"slices"
+	"strings"
 )
 
 // emptyNames are package names that say nothing; code lives with its subject.
@@ -15,6 +16,20 @@ func checkNames(h *House) (found []Offence) {
 	for _, p := range h.Packages {
 		if slices.Contains(emptyNames, p.Name) {
 			found = append(found, Offence{Where: p.Path, Name: p.Path, What: fmt.Sprintf("a package named %s says nothing: put the code with its subject", p.Name)})
+		}
+	}
+	return found
+}
+
+// checkFileNames refuses a file or folder that is named for its age. A reader of stored data has the name of what it reads.
+func checkFileNames(h *House) (found []Offence) {
+	files := slices.Clone(h.Tests)
+	for _, p := range h.Packages {
+		files = append(files, p.Files...)
+	}
+	for _, f := range files {
+		if strings.Contains(f.Path, "legacy") {
+			found = append(found, Offence{Where: f.Path, Name: f.Path, What: "is called legacy: name it after what it reads or serves"})
 		}
 	}
 	return found

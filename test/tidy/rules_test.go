@@ -63,7 +63,7 @@ func wanted(t *testing.T, root string) (want []string) {
 				switch {
 				case strings.HasPrefix(line, "package "):
 					place = filepath.ToSlash(filepath.Dir(file)) // the package as a whole
-				case rule == "file-length":
+				case rule == "file-length", rule == "file-names":
 					place = file
 				}
 				want = append(want, rule+" "+place)

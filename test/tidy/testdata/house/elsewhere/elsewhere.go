@@ -1,2 +1,2 @@
 // Package elsewhere has no place in the house.
-package elsewhere // offends: imports
+package elsewhere // offends: imports importable

@@ -1,5 +1,5 @@
 // Package gateway has things that are too large.
-package gateway
+package gateway // offends: importable
 
 // Wide has many fields.
 type Wide struct { // offends: type-size

@@ -1,5 +1,7 @@
 // Package record is a pure package that breaks every rule of purity. A line that a rule must
 // find says which.
+//
+// This package is not part of the supported API, and may change in any release.
 package record
 
 import (

@@ -1,0 +1,3 @@
+package sdk
+
+// offends: file-names
