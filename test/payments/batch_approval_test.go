@@ -22,12 +22,13 @@ func TestAHeldBatchNeedsASecondOperatorIfConfigured(t *testing.T) {
 		}
 		decide := func(batch, verb string, want int) (actionID string) {
 			t.Helper()
-			var acted struct{ ActionID string }
-			a := p.Ask(http.MethodPost, "/batchtransactions/"+path.Base(batch)+"/"+verb, "", "Platform-TenantId: "+dev.PayerBank, "X-Operator: maker")
+			var acted struct{ Action struct{ ID string } }
+			route := "/api/v1/batches/" + path.Base(batch) + "/" + verb
+			a := p.Ask(http.MethodPost, route, `{"reason":"as agreed"}`, "Content-Type: application/json", "X-Operator: maker")
 			if a.JSON(t, &acted); a.Status != want {
 				t.Fatalf("%s: %d %s, want %d", verb, a.Status, a.Body, want)
 			}
-			return acted.ActionID
+			return acted.Action.ID
 		}
 		is(sendBatch(t, p, "first", file), "COMPLETED")
 
@@ -42,7 +43,7 @@ func TestAHeldBatchNeedsASecondOperatorIfConfigured(t *testing.T) {
 		}
 		act(t, p, approval, `{"reason":"a second wage run"}`, "checker")
 		is(again, "COMPLETED")
-		decide(again, "approve", http.StatusOK) // a repeat
+		decide(again, "approve", http.StatusConflict) // it waits for no approval any more
 
 		mistake := sendBatch(t, p, "mistake", file)
 		approval = "actions/" + decide(mistake, "approve", http.StatusAccepted) + "/approve"

@@ -124,10 +124,9 @@ func TestADraftNeedsASecondUserAndWaitsForItsTime(t *testing.T) {
 			t.Errorf("a start near the end of the retention: %s", errs)
 		}
 		approve := func(draft string) {
-			var acted struct{ ActionID string }
-			p.Ask(http.MethodPost, "/batchtransactions/"+path.Base(draft)+"/approve", "", "Platform-TenantId: "+dev.PayerBank).JSON(t, &acted)
+			proposed := act(t, p, "batches/"+path.Base(draft)+"/approve", `{"reason":"the wages are due"}`, "maker")
 			expectBatch(t, p, draft, "HELD")
-			act(t, p, "actions/"+acted.ActionID+"/approve", `{"reason":"checked"}`, "checker")
+			act(t, p, "actions/"+proposed.Action.ID+"/approve", `{"reason":"checked"}`, "checker")
 		}
 		draft, preview := batchCommand(t, p, "upload", "testdata/wages.csv", "--at", time.Now().Add(15*time.Second).Format(time.RFC3339))
 		const holders = 9 + 1 // of the payees that exist, and of the payer
