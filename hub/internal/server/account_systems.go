@@ -206,11 +206,11 @@ func executorHandlers(h *Host) ([]sdk.Handler, error) {
 	}
 	executor := newExecutor(h, systems)
 	executor.Further = furtherForExecutor(h.Hub.Tenants, further)
-	_, named, err := readGrants(h)
+	grants, err := readGrants(h)
 	if err != nil {
 		return nil, failed("start", "hub.tenants: "+err.Error(), "")
 	}
-	executor.AccountAt = named.AccountAt
+	executor.AccountAt = grants.AccountAt
 	if err := connectRails(h, executor); err != nil {
 		return nil, err
 	}

@@ -146,7 +146,7 @@ func checkTenants(h *Host, note func(key string, err error)) {
 		note("", err)
 		_, err = payerLimits(h)
 		note("", err)
-		_, _, err = readGrants(h)
+		_, err = readGrants(h)
 		note("hub.tenants: ", err)
 	}
 	if n.HasRole("hub") {

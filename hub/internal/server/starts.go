@@ -10,14 +10,13 @@ import (
 	"github.com/payhub/payhub/hub/internal/orders/request"
 	"github.com/payhub/payhub/hub/internal/orders/starts"
 	"github.com/payhub/payhub/hub/internal/records/deployed"
-	"github.com/payhub/payhub/hub/internal/rules/grant"
 	"github.com/payhub/payhub/hub/internal/rules/velocity"
 	"github.com/payhub/payhub/internal/payment"
 )
 
 // serveStarts serves the jobs by which flows start payments, and ask their callers.
 func serveStarts(h *Host, models *deployed.Models) error {
-	grants, named, err := readGrants(h)
+	grants, err := readGrants(h)
 	if err != nil {
 		return failed("start", "hub.tenants: "+err.Error(), "")
 	}
@@ -25,7 +24,7 @@ func serveStarts(h *Host, models *deployed.Models) error {
 	isSecured := security.Mode != "" && security.Mode != "none"
 	service := &starts.Service{
 		Client: h.Client, Orders: h.intake, Grants: grants, Models: models, Retention: h.Engine.Idempotency.Retention,
-		Named: named, Counter: newGrantCounter(h), Screen: newScreener(h).Screen,
+		Counter: newGrantCounter(h), Screen: newScreener(h).Screen,
 		OpenGateway: isSecured && (security.PaymentStarts != "hub" || security.MoneyJobs != "named"),
 	}
 	requests := request.HandlersOfHub(h.starter, h.intake.Tenants, h.intake.Archive, service)
@@ -33,14 +32,8 @@ func serveStarts(h *Host, models *deployed.Models) error {
 	return nil
 }
 
-// readGrants validates the tenants' grants, without and with names.
-func readGrants(h *Host) (starts.Grants, grant.Set, error) {
-	grants, err := starts.NewGrants(h.Hub.Tenants, h.Engine.Idempotency.Retention)
-	if err != nil {
-		return nil, grant.Set{}, err
-	}
-	named, err := grant.NewSet(h.Hub.Tenants, h.Engine.Idempotency.Retention)
-	return grants, named, err
+func readGrants(h *Host) (starts.Grants, error) {
+	return starts.NewGrants(h.Hub.Tenants, h.Engine.Idempotency.Retention)
 }
 
 func newGrantCounter(h *Host) starts.Counter {

@@ -1,8 +1,6 @@
 package starts
 
 import (
-	"errors"
-	"fmt"
 	"slices"
 	"time"
 
@@ -13,80 +11,29 @@ import (
 	"github.com/payhub/payhub/internal/payment"
 )
 
-// Grants are those of all tenants, by process id. One process has the grants of one tenant only.
-type Grants map[string][]Grant
+// Grants are those of all tenants.
+type Grants struct{ grant.Set }
 
-// Grant lets one version of a process pay from one account.
-type Grant struct {
-	Tenant string
-	// Version is a number or a version tag.
-	Version string
-	Payer   string
-	Payees  []config.GrantedPayee
-	Limit   payment.GrantLimit
-}
-
-// NewGrants validates the tenants' grants without names. retention is the engine's, which must outlast a limit's period.
+// NewGrants is [grant.NewSet] with the entrances' rules for identifiers.
 func NewGrants(tenants []config.Tenant, retention time.Duration) (Grants, error) {
-	grants := Grants{}
-	for _, t := range tenants {
-		for i, written := range t.Grants {
-			if grant.IsNamed(written) {
-				continue
-			}
-			g, err := grantOf(t, written, retention)
-			if err == nil {
-				err = g.checkBeside(grants[written.Process])
-			}
-			if err != nil {
-				return nil, fmt.Errorf("%s: grants: grant %d: %w", t.ID, i+1, err)
-			}
-			grants[written.Process] = append(grants[written.Process], g)
-		}
-	}
-	return grants, nil
-}
-
-func grantOf(t config.Tenant, written config.Grant, retention time.Duration) (g Grant, err error) {
-	if written.Process == "" || written.Version == "" || written.Payer == "" || len(written.Payees) == 0 {
-		return g, errors.New("set process, version, payer and payees")
-	}
-	limit, err := grant.LimitOf(t, written, retention)
-	if err != nil {
-		return g, err
-	}
-	for _, payee := range written.Payees {
-		if err := intake.CheckIdentifier("payees.type", payee.Type, "payees.id", payee.ID).Err(); err != nil {
-			return g, err
-		}
-	}
-	return Grant{Tenant: t.ID, Version: written.Version, Payer: written.Payer, Payees: written.Payees, Limit: limit}, nil
-}
-
-func (g Grant) checkBeside(earlier []Grant) error {
-	for _, other := range earlier {
-		if other.Tenant != g.Tenant {
-			return fmt.Errorf("the tenant %s grants this process too, so its tenant would be unknown: deploy it under two ids", other.Tenant)
-		}
-		if other.Version == g.Version && other.Payer == g.Payer {
-			return errors.New("an earlier grant has the same process, version and payer")
-		}
-	}
-	return nil
+	set, err := grant.NewSet(tenants, retention, func(payee config.GrantedPayee) error {
+		return intake.CheckIdentifier("payees.type", payee.Type, "payees.id", payee.ID).Err()
+	})
+	return Grants{set}, err
 }
 
 // Tenant returns the tenant that grants a process.
 func (all Grants) Tenant(process string) (string, error) {
-	if len(all[process]) == 0 {
+	if len(all.OfProcess(process)) == 0 {
 		return "", incident("the process %s is no payment's flow, and no tenant grants it payments: add it to a tenant's grants", process)
 	}
-	return all[process][0].Tenant, nil
+	return all.OfProcess(process)[0].Tenant, nil
 }
 
 // Plan plans a start by a process. runs reports whether the instance runs the version that a grant names.
 func (all Grants) Plan(process string, runs func(version string) (bool, error), r Request) (Plan, error) {
-	var current []Grant
-	for _, g := range all[process] {
+	var current []grant.Unnamed
+	for _, g := range all.OfProcess(process) {
 		isCurrent, err := runs(g.Version)
 		if err != nil {
 			return Plan{}, err
@@ -98,7 +45,7 @@ func (all Grants) Plan(process string, runs func(version string) (bool, error), 
 	if len(current) == 0 {
 		return Plan{}, incident("this version of the process %s has no grant: add it to the tenant's grants", process)
 	}
-	i := slices.IndexFunc(current, func(g Grant) bool { return g.Payer == r.Payer || r.Payer == "" && len(current) == 1 })
+	i := slices.IndexFunc(current, func(g grant.Unnamed) bool { return g.Payer == r.Payer || r.Payer == "" && len(current) == 1 })
 	switch {
 	case r.Leg != "":
 		return Plan{}, reject(contract.CodeNotAdmitted, "request.leg needs a payment's flow")

@@ -71,7 +71,7 @@ func (s *Service) serve(ctx context.Context, job sdk.Job[input]) sdk.Outcome[Out
 		parent := payment.Fold(job.Variables.Journal.Entries)
 		attempt := r.rejectedAttempt(parent, rejected)
 		if r.Grant != "" {
-			g, _ := s.Named.Find(parent.Terms.Owner(), job.ProcessID, r.Grant)
+			g, _ := s.Grants.Find(parent.Terms.Owner(), job.ProcessID, r.Grant)
 			attempt.Leg, attempt.Grant = g.Party(), cmp.Or(g.Name, "unknown")
 		}
 		out := Output{Report: report(attempt)}

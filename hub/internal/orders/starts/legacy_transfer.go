@@ -55,7 +55,7 @@ func (s *Service) startTransfer(ctx context.Context, job TransferJob) (id string
 	switch {
 	case t.RefundOf != "":
 		return "", reject(contract.CodeNotAdmitted, "only a refund's own flow may refund, with the parties that its check has found")
-	case job.isConsented() && len(s.Grants[job.ProcessID]) == 0 && isRequest(job.Origin):
+	case job.isConsented() && len(s.Grants.OfProcess(job.ProcessID)) == 0 && isRequest(job.Origin):
 		return "", reject(contract.CodeNotAdmitted, "the flow has set the variable consent, and no consent of the payer is on record")
 	case t.Payer.Type != "ACCOUNT_ID":
 		return "", reject(contract.CodeNotAdmitted, "under checks.authorizedStarts the payer is the ACCOUNT_ID of a credit or of a grant")

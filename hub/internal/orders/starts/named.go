@@ -79,7 +79,7 @@ func (n namedStart) isSame(started payment.Terms) bool {
 }
 
 func (n namedStart) submit(ctx context.Context, a authority, id string) error {
-	g, isGranted := n.Named.Find(a.tenant, n.job.ProcessID, n.request.Grant)
+	g, isGranted := n.Grants.Find(a.tenant, n.job.ProcessID, n.request.Grant)
 	if !isGranted {
 		return reject(contract.CodeNotAdmitted, "the tenant has no grant %q for the process %s", n.request.Grant, n.job.ProcessID)
 	}
@@ -114,8 +114,8 @@ func (n namedStart) plan(g grant.Grant, id string) (payment.Terms, error) {
 		TransactionID: id, Grant: g.Name, Party: g.Party(), PartyAccount: n.parent.Leg(g.Party()).Account, Amount: amount,
 		IsFixed: g.From.IsFixed(),
 	}
-	from, badPayer := n.Named.Account(n.parent, g.From)
-	to, badPayee := n.Named.Account(n.parent, g.To)
+	from, badPayer := n.Grants.Account(n.parent, g.From)
+	to, badPayee := n.Grants.Account(n.parent, g.To)
 	notNow, tooMuch := payment.AdmitGrant(n.parent, g.PaysPayer()), payment.CheckGrantBounds(n.parent, granted, g.Most)
 	for _, rejection := range []*payment.Rejection{notNow, badPayee, badPayer, tooMuch} {
 		if rejection != nil {
@@ -200,7 +200,7 @@ func (s *Service) awaitAdmission(ctx context.Context, job sdk.Job[input], r Requ
 		return nil
 	}
 	p := payment.Fold(delivered.Entries)
-	if g, _ := s.Named.Find(p.Terms.Owner(), job.ProcessID, r.Grant); !g.PaysPayer() {
+	if g, _ := s.Grants.Find(p.Terms.Owner(), job.ProcessID, r.Grant); !g.PaysPayer() {
 		return nil
 	}
 	report := &payment.Report{Step: delivered.Step}

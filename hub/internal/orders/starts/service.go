@@ -17,7 +17,6 @@ import (
 	"github.com/payhub/payhub/hub/internal/records/deployed"
 	"github.com/payhub/payhub/hub/internal/records/refund"
 	"github.com/payhub/payhub/hub/internal/records/register"
-	"github.com/payhub/payhub/hub/internal/rules/grant"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
 	"github.com/payhub/payhub/internal/payment/lineage"
@@ -31,8 +30,7 @@ type Service struct {
 	Client *sdk.Client
 	Orders *intake.Service
 	Grants Grants
-	// Named has the grants of payments' flows. Counter and Screen are those of the executor, and only these grants need them.
-	Named   grant.Set
+	// Counter and Screen are those of the executor. Only named grants need them.
 	Counter Counter
 	Screen  executor.Screen
 	Models  *deployed.Models

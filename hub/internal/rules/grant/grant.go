@@ -1,5 +1,5 @@
-// Package grant has the tenants' named grants, and finds the accounts that their ends stand for in a payment. No variable of a flow
-// takes part in that. See docs/adr/0066-grants.md.
+// Package grant validates the tenants' grants, and finds the accounts that the ends of a named grant stand for in a payment. No variable
+// of a flow takes part in that. See docs/adr/0066-grants.md.
 package grant
 
 import (
@@ -33,9 +33,11 @@ func (g Grant) PaysPayer() bool { return g.To == End{Party: payment.PayerLeg} }
 // PassesOnCredit reports whether the grant pays from the payee's own account, and so only from this payment's credit.
 func (g Grant) PassesOnCredit() bool { return g.From == End{Party: payment.PayeeLeg} }
 
-// Set has the named grants of all tenants. The zero value has none.
+// Set has the grants of all tenants. The zero value has none.
 type Set struct {
 	grants map[key]Grant
+	// unnamed are by process id.
+	unnamed map[string][]Unnamed
 	// pooled says for each suspense and escrow account which of the two it is.
 	pooled map[account]string
 }
@@ -50,9 +52,10 @@ func IsNamed(g config.Grant) bool {
 	return g.Name != "" || g.Most != "" || g.From != config.GrantEnd{} || g.To != config.GrantEnd{}
 }
 
-// NewSet validates the tenants' named grants. retention is the engine's, which must outlast a limit's period.
-func NewSet(tenants []config.Tenant, retention time.Duration) (Set, error) {
-	set := Set{grants: map[key]Grant{}, pooled: map[account]string{}}
+// NewSet validates the tenants' grants. retention is the engine's, which must outlast a limit's period. checkPayee validates an
+// identifier as a payment's entrance would.
+func NewSet(tenants []config.Tenant, retention time.Duration, checkPayee func(config.GrantedPayee) error) (Set, error) {
+	set := Set{grants: map[key]Grant{}, unnamed: map[string][]Unnamed{}, pooled: map[account]string{}}
 	for _, t := range tenants {
 		for _, id := range t.SuspenseAccounts {
 			set.pooled[account{t.ID, id}] = "a suspense account"
@@ -61,10 +64,13 @@ func NewSet(tenants []config.Tenant, retention time.Duration) (Set, error) {
 			set.pooled[account{t.ID, id}] = "an escrow account"
 		}
 		for i, written := range t.Grants {
-			if !IsNamed(written) {
-				continue
+			var err error
+			if IsNamed(written) {
+				err = set.addNamed(t, written, retention)
+			} else {
+				err = set.addUnnamed(t, written, retention, checkPayee)
 			}
-			if err := set.add(t, written, retention); err != nil {
+			if err != nil {
 				return Set{}, fmt.Errorf("%s: grants: grant %d: %w", t.ID, i+1, err)
 			}
 		}
@@ -74,7 +80,7 @@ func NewSet(tenants []config.Tenant, retention time.Duration) (Set, error) {
 
 var validName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9_-]{0,31}$`)
 
-func (s Set) add(t config.Tenant, written config.Grant, retention time.Duration) (err error) {
+func (s Set) addNamed(t config.Tenant, written config.Grant, retention time.Duration) (err error) {
 	g, at := Grant{Name: written.Name}, key{t.ID, written.Process, written.Name}
 	_, isTaken := s.grants[at]
 	switch {
@@ -87,7 +93,7 @@ func (s Set) add(t config.Tenant, written config.Grant, retention time.Duration)
 	case isTaken:
 		return errors.New("an earlier grant has the same name and process")
 	}
-	if g.Limit, err = LimitOf(t, written, retention); err != nil {
+	if g.Limit, err = limitOf(t, written, retention); err != nil {
 		return err
 	}
 	if g.Most, err = money.Parse(written.Most, written.Limit.Currency); err != nil {
@@ -120,8 +126,8 @@ func (g Grant) checkEnds() error {
 	return nil
 }
 
-// LimitOf validates the limit of a grant, with or without a name.
-func LimitOf(t config.Tenant, written config.Grant, retention time.Duration) (limit payment.GrantLimit, err error) {
+// limitOf validates the limit of a grant, with or without a name.
+func limitOf(t config.Tenant, written config.Grant, retention time.Duration) (limit payment.GrantLimit, err error) {
 	limit = payment.GrantLimit{
 		Process: written.Process, Period: written.Limit.Period, Count: written.Limit.Count,
 		TimeZone: cmp.Or(t.Reconciliation.TimeZone, t.AccountSystem.TimeZone),

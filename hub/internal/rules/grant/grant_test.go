@@ -16,7 +16,7 @@ func setOf(from, to config.GrantEnd) (Set, error) {
 	green := config.Tenant{
 		ID: "green", Grants: []config.Grant{written}, EscrowAccounts: []string{"escrow"}, SuspenseAccounts: map[string]string{"USD": "held"},
 	}
-	return NewSet([]config.Tenant{green}, 90*24*time.Hour)
+	return NewSet([]config.Tenant{green}, 90*24*time.Hour, nil)
 }
 
 func endOf(text string) config.GrantEnd {
