@@ -1,5 +1,7 @@
-// Package batch pays the rows of a file, each as a payment of its own. What a batch is, its rows and how far it has come are in the
-// engine's log, as instances of flows/batch; nothing of it is in memory between two steps.
+// Package batch stores the rows of a valid batch, and pays each as a payment of its own. It reads no file and validates no row: package
+// payroll does that before.
+//
+// A batch, its rows and its progress are in the engine's log, as instances of flows/batch. Nothing is in memory between two steps.
 package batch
 
 import (

@@ -22,7 +22,7 @@ type identity [sha256.Size]byte
 var globalIdentifiers = []string{"MSISDN", "EMAIL", "IBAN", "PERSONAL_ID"}
 
 func identify(row contract.BatchRow) identity {
-	text := append(make([]byte, 0, 256), amountOf(row).String()...)
+	text := append(make([]byte, 0, 256), AmountOf(row).String()...)
 	for _, key := range []PartyKey{PayerKey(row), PayeeKey(row)} {
 		for _, field := range []string{key.kind, key.id, key.subID, key.institution, key.bankCode} {
 			text = append(append(text, 0), field...) // no field can hold a zero byte
@@ -312,7 +312,7 @@ func (s duplicateSearch) sharedRows(ctx context.Context, order contract.BatchOrd
 	}
 	shared := make([]sharedRow, len(rows))
 	for i, row := range rows {
-		shared[i] = sharedRow{number: row.Row, matches: match(row), amount: amountOf(row)}
+		shared[i] = sharedRow{number: row.Row, matches: match(row), amount: AmountOf(row)}
 		shared[i].byIDAlone = !corrected && !s.anyAmount && shared[i].matches != s.rows.find(row)
 	}
 	return shared, err

@@ -11,7 +11,6 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/flows/contract/money"
 )
 
 // fingerprint identifies who pays whom how much in a batch. It is a sum of hashes, so the order of rows does not matter.
@@ -19,7 +18,7 @@ import (
 type fingerprint [4]uint64
 
 func (f *fingerprint) add(row contract.BatchRow) {
-	amount, _ := money.Parse(row.Amount.Value, row.Amount.Currency) // 1.5 and 1.50 are the same; rows are validated before
+	amount := AmountOf(row) // 1.5 and 1.50 are the same
 	sum := sha256.Sum256(fmt.Appendf(nil, "%q", []string{
 		row.Payer.Type, strings.TrimPrefix(row.Payer.ID, "+"), row.Payee.Type, strings.TrimPrefix(row.Payee.ID, "+"),
 		row.PayeeTenant, amount.String(),

@@ -140,10 +140,7 @@ func withoutDuplicates(ctx context.Context, engine Engine, held heldBatch, other
 		if row.SucceededLate || row.Duplicate && d.NewRowsOnly {
 			continue
 		}
-		amount, err := money.Parse(row.Amount.Value, row.Amount.Currency)
-		if err != nil {
-			return order, err
-		}
+		amount := AmountOf(row.BatchRow)
 		totals[amount.Currency] += amount.Minor
 		fresh.addNumbered(row.BatchRow)
 	}

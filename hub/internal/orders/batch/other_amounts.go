@@ -79,7 +79,7 @@ func OtherAmounts(ctx context.Context, engine Engine, tenant, id string, rows []
 	}
 	for parties, known := range amounts {
 		for _, i := range byParties[parties] {
-			own := amountOf(rows[i].BatchRow)
+			own := AmountOf(rows[i].BatchRow)
 			if at := slices.IndexFunc(known, func(other EarlierRow) bool { return other.Amount != own }); at >= 0 {
 				earlier[i] = known[at]
 			}
@@ -88,7 +88,8 @@ func OtherAmounts(ctx context.Context, engine Engine, tenant, id string, rows []
 	return earlier, err
 }
 
-func amountOf(row contract.BatchRow) money.Amount {
+// AmountOf returns the amount of a valid row.
+func AmountOf(row contract.BatchRow) money.Amount {
 	amount, _ := money.Parse(row.Amount.Value, row.Amount.Currency) // rows are validated before they are stored
 	return amount
 }

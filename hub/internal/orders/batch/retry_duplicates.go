@@ -74,7 +74,7 @@ func duplicateRows(
 func totalsOf(rows []contract.BatchRow, ofFile []money.Amount) (totals []money.Amount) {
 	minor := map[money.Currency]int64{}
 	for _, row := range rows {
-		amount := amountOf(row)
+		amount := AmountOf(row)
 		minor[amount.Currency] += amount.Minor
 	}
 	for _, total := range ofFile {

@@ -153,8 +153,8 @@ func (l *Last) compare(rows []*Row, last []contract.BatchRow, retried map[int]co
 		if again, found := retried[row.Row]; found && batch.PayeeKey(again) != batch.PayeeKey(row) {
 			corrections[batch.PayeeKey(row)], last[i] = again, again
 		}
-		before[batch.PayeeKey(last[i])] += amountOf(row).Minor
-		l.Total.Minor += amountOf(row).Minor
+		before[batch.PayeeKey(last[i])] += batch.AmountOf(row).Minor
+		l.Total.Minor += batch.AmountOf(row).Minor
 	}
 	keys := make([]batch.PartyKey, len(rows))
 	for i, row := range rows {
@@ -162,7 +162,7 @@ func (l *Last) compare(rows []*Row, last []contract.BatchRow, retried map[int]co
 		if correction, found := corrections[keys[i]]; found {
 			row.Marks.CorrectedTo, keys[i] = payeeOf(correction), batch.PayeeKey(correction)
 		}
-		now[keys[i]] += amountOf(row.BatchRow).Minor
+		now[keys[i]] += batch.AmountOf(row.BatchRow).Minor
 	}
 	for i, row := range rows {
 		was, known := before[keys[i]]

@@ -65,7 +65,7 @@ func payersOf(rows []Row) (payers []*Payer, more int) {
 	byKey := map[payerKey]*Payer{}
 	for i := range rows {
 		row := &rows[i]
-		key, amount := payerKeyOf(row.BatchRow), amountOf(row.BatchRow)
+		key, amount := payerKeyOf(row.BatchRow), batch.AmountOf(row.BatchRow)
 		p := byKey[key]
 		if p == nil {
 			zero := money.Amount{Currency: amount.Currency}

@@ -239,8 +239,3 @@ func (r Reviewer) markChangedPayees(ctx context.Context, retry contract.BatchOrd
 	}
 	return true, nil
 }
-
-func amountOf(row contract.BatchRow) money.Amount {
-	amount, _ := money.Parse(row.Amount.Value, row.Amount.Currency) // Rows are validated before they are stored.
-	return amount
-}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/orders/batch"
 	"github.com/payhub/payhub/internal/platform/isoxml"
 )
 
@@ -29,7 +30,8 @@ func (r Reviewer) checkForm(row *Row) {
 	}
 	payee := contract.PartyDetails{Party: row.Payee, Name: row.PayeeName, BankCode: row.BankCode, Address: row.PayeeAddress}
 	shown := previewer.Preview(rail.Operation{
-		Kind: rail.Payout, Party: row.Payee, Amount: amountOf(row.BatchRow), Name: row.PayeeName, BankCode: row.BankCode, Description: row.Note,
+		Kind: rail.Payout, Party: row.Payee, Amount: batch.AmountOf(row.BatchRow),
+		Name: row.PayeeName, BankCode: row.BankCode, Description: row.Note,
 		Instruction: &contract.Instruction{Payer: contract.PartyDetails{Party: row.Payer}, Payee: payee, Description: row.Note},
 	})
 	if row.Marks.Form != "" {

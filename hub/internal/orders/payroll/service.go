@@ -1,7 +1,8 @@
-// Package payroll accepts batches. /v1, /batchtransactions and the console give their files to one [Service], which reads and validates
-// the rows, and stores them through package batch. Each entrance maps the typed errors to its own responses.
+// Package payroll turns a file into the valid rows of a batch, and hands them to package batch, which stores and pays them. /v1,
+// /batchtransactions and the console give their files to one [Service], and each maps the typed errors to its own responses.
 //
-// The package also has the layouts of operators' own sheets, and the review of a held batch. A review only warns: it drops no row.
+// A row is validated like a single payment, by package intake. That package also starts the rows for package batch, so batch cannot
+// import it. The review of a held batch is here for the same reason. A review only warns: it drops no row.
 package payroll
 
 import (
