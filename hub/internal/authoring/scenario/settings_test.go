@@ -7,8 +7,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/internal/authoring/scenario"
 	"github.com/payhub/payhub/hub/internal/cli/flowtest"
+	"github.com/payhub/payhub/internal/testkit/retiredflows"
 )
 
 // examples returns the scenario files of all examples.
@@ -86,6 +88,28 @@ func TestFilesWithoutSettingsKeepTheirResultsAndWarnOfAssumedPayments(t *testing
 // The file names secrets, key files and servers that do not exist.
 func TestACaseGetsTheRulesOfItsSettingsAndOnlyMocks(t *testing.T) {
 	mustPass(t, runFiles(t, string(read(t, "testdata/settings.test.yaml"))))
+}
+
+func TestAChangedCopyOfARetiredFlowMustBeBoundAsOnAHub(t *testing.T) {
+	changed := append(retiredflows.BPMN(retiredflows.LocalTransfer), "<!-- with a site's screening -->"...)
+	folder := flowtest.Folder{Models: []sdk.Resource{{Name: "local-transfer.bpmn", Content: changed}}}
+	must(t, folder.Add("a.test.yaml", []byte(`
+settings: init
+payment: {amount: 10 USD}
+cases:
+  - {name: unbound, expect: {state: COMMITTED}}
+  - name: bound
+    tenants: {greenbank: {flows: {payment-transfer: local-transfer}}}
+    expect: {state: COMMITTED, visited: [local-transfer], balances: {green-1: 990, blue-1: 10}}
+`)))
+	report, err := folder.Run(t.Context())
+	must(t, err)
+	if got := strings.Join(report.Cases[0].Problems, "\n"); !strings.Contains(got, "flows: {payment-transfer: local-transfer}") {
+		t.Errorf("the case that binds no flow has the problems %q", got)
+	}
+	if problems := report.Cases[1].Problems; len(problems) > 0 {
+		t.Errorf("the case that binds the copy has the problems %q", problems)
+	}
 }
 
 func TestAFailingCaseWithSettingsSaysWhy(t *testing.T) {
