@@ -36,7 +36,6 @@ func isFlowNode(n *node) bool {
 }
 
 func checkAdHoc(m *model, n *node) {
-	m.needsFormat2(n, "an ad-hoc sub-process")
 	if !slices.ContainsFunc(n.children, isFlowNode) {
 		m.fail(n, "Must have at least one activity.")
 	}

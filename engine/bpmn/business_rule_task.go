@@ -11,7 +11,6 @@ type CalledDecision struct {
 }
 
 func checkBusinessRuleTask(m *model, n *node) {
-	m.needsFormat2(n, "<"+n.name+">")
 	if len(n.extensions("calledDecision"))+len(n.extensions("taskDefinition")) != 1 {
 		m.fail(n, "Must have either one 'zeebe:calledDecision' or one 'zeebe:taskDefinition' extension element")
 	} else if called := n.extension("calledDecision"); called != nil {

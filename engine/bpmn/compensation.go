@@ -13,7 +13,6 @@ func checkCompensationBoundary(m *model, n *node) {
 }
 
 func checkCompensationHandler(m *model, n *node) {
-	m.needsFormat2(n, "a compensation handler")
 	if len(m.listed(n, "incoming")) > 0 {
 		m.fail(n, "A compensation handler should have no incoming sequence flows")
 	}
@@ -30,7 +29,6 @@ func checkCompensationDefinition(m *model, n *node) {
 	if event == m.doc {
 		return
 	}
-	m.needsFormat2(event, "a compensation event")
 	if !isThrow(event) {
 		return
 	}

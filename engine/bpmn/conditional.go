@@ -38,7 +38,6 @@ func checkConditionalDefinition(m *model, n *node) {
 	if n.parent == m.doc {
 		return
 	}
-	m.needsFormat2(n.parent, "a conditional event")
 	if text := conditionText(n); text == "" {
 		m.fail(n, noExpression)
 	} else {

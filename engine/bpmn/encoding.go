@@ -10,30 +10,23 @@ import (
 	"github.com/payhub/payhub/internal/platform/xmltext"
 )
 
-// encodings names the encoding of a document by the data format that it needs. Both are empty for UTF-8.
-type encodings struct{ format2, format3 string }
-
-// newDecoder reads a document in any encoding. It fills in found when it has read the XML declaration.
-func newDecoder(document []byte, found *encodings) *xml.Decoder {
-	document, wide := xmltext.FromUTF16(document)
-	if wide {
-		found.format2 = "the encoding UTF-16"
-	}
+// newDecoder reads a document in any encoding.
+func newDecoder(document []byte) *xml.Decoder {
+	document, converted := xmltext.FromUTF16(document)
 	document, marked := bytes.CutPrefix(document, []byte(xmltext.ByteOrderMark))
 	decoder := xml.NewDecoder(bytes.NewReader(document))
 	decoder.CharsetReader = func(charset string, rest io.Reader) (io.Reader, error) {
-		if *found != (encodings{}) { // converted already
+		if converted {
 			return rest, nil
 		}
+		converted = true
 		raw, err := io.ReadAll(rest)
 		if err != nil {
 			return nil, err
 		}
 		if slices.Contains([]string{"ISO-8859-1", "ISO8859-1", "LATIN1", "US-ASCII", "ASCII"}, strings.ToUpper(charset)) {
-			found.format2 = "the encoding " + charset
 			return fromLatin1(raw), nil
 		}
-		found.format3 = "the encoding " + charset
 		if !marked {
 			raw, err = xmltext.Decode(charset, raw)
 		}

@@ -14,10 +14,7 @@ func checkEndEvent(m *model, n *node) {
 		m.fail(n, "End events must be one of: none, error, message, terminate, signal, escalation or compensation")
 		return
 	}
-	switch eventOf(n) {
-	case EventMessage:
+	if eventOf(n) == EventMessage {
 		checkJobTask(m, n)
-	case EventTerminate:
-		m.needsFormat2(n, "a terminate event")
 	}
 }

@@ -24,7 +24,6 @@ func checkEscalationDefinition(m *model, n *node) {
 	if n.parent == m.doc {
 		return
 	}
-	m.needsFormat2(n.parent, "an escalation event")
 	switch code := m.escalationCode(n); {
 	case !isThrow(n.parent):
 		if strings.HasPrefix(code, "=") {

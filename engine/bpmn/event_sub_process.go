@@ -3,7 +3,6 @@ package bpmn
 import "slices"
 
 func checkEventSubProcess(m *model, n, start *node) {
-	m.needsFormat2(n, "an event sub-process")
 	interrupting := start.isSet("isInterrupting", true)
 	if interrupting && n.parent.name == "adHocSubProcess" {
 		m.fail(n, "An interrupting event subprocess is not allowed inside an ad-hoc subprocess")

@@ -31,7 +31,7 @@ var kinds = map[string]kind{
 	"subProcess":             {SubProcess, checkSubProcess, nil},
 	"adHocSubProcess":        {AdHocSubProcess, checkAdHoc, buildAdHoc},
 	"exclusiveGateway":       {ExclusiveGateway, checkExclusiveGateway, buildExclusiveGateway},
-	"inclusiveGateway":       {InclusiveGateway, checkInclusiveGateway, buildInclusiveGateway},
+	"inclusiveGateway":       {InclusiveGateway, checkExclusiveGateway, buildInclusiveGateway},
 	"parallelGateway":        {ParallelGateway, nil, nil},
 	"eventBasedGateway":      {EventBasedGateway, checkEventBasedGateway, buildEventBasedGateway},
 }

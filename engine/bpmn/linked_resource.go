@@ -27,7 +27,6 @@ func ReadLinkable(resourceName string, resource []byte) (id, versionTag string, 
 }
 
 func checkLinkedResources(m *model, n *node) {
-	m.needsFormat2(n, "zeebe:"+n.name)
 	for _, link := range n.childrenNamed(zeebeNamespace, "linkedResource") {
 		m.notEmpty(link, "resourceId", "resourceType")
 	}

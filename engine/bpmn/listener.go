@@ -61,7 +61,6 @@ var listenerHosts = []string{
 func (n *node) host() *node { return cmp.Or(n.parent.parent, n.parent) }
 
 func checkExecutionListeners(m *model, n *node) {
-	m.needsFormat2(n, "zeebe:"+n.name)
 	host, listeners := n.host(), checkListeners(m, n, "executionListener")
 	if len(listeners) > 0 && !slices.Contains(listenerHosts, host.name) {
 		m.fail(n, "Execution listeners are not supported for the '%s' element. Currently, only [%s] elements can have execution listeners.",
@@ -104,7 +103,6 @@ func withoutListeners(n *node, event string) string {
 }
 
 func checkTaskListeners(m *model, n *node) {
-	m.needsFormat2(n, "zeebe:"+n.name)
 	checkListeners(m, n, "taskListener")
 	if host := n.host(); host.name != "userTask" || host.extension("userTask") == nil {
 		m.fail(n, "Task listeners are only allowed on Camunda user tasks.")

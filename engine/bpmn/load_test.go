@@ -25,7 +25,7 @@ func TestLoadAppliesNoValidationRule(t *testing.T) {
 	}
 }
 
-func TestOtherEncodingsAreReadAndNeedFormat2(t *testing.T) {
+func TestOtherEncodingsAreRead(t *testing.T) {
 	const model = modelHead + `<process id="p" name="Gebühr" isExecutable="true"><startEvent id="s"/></process></definitions>`
 	var latin1, wide []byte
 	for _, r := range `<?xml version="1.0" encoding="ISO-8859-1"?>` + model {
@@ -35,17 +35,17 @@ func TestOtherEncodingsAreReadAndNeedFormat2(t *testing.T) {
 		wide = binary.LittleEndian.AppendUint16(wide, uint16(r))
 	}
 	for _, document := range [][]byte{latin1, wide} {
-		if r, err := bpmn.Read("m.bpmn", document); err != nil || r.Processes[0].Name != "Gebühr" || r.NeedsFormat2 == "" {
+		if r, err := bpmn.Read("m.bpmn", document); err != nil || r.Processes[0].Name != "Gebühr" {
 			t.Errorf("got %+v, %v", r, err)
 		}
 	}
 }
 
-func TestWindows1252IsReadAndNeedsFormat3(t *testing.T) {
+func TestWindows1252IsRead(t *testing.T) {
 	for mark, name := range map[string]string{"": "Geb\xfchr \x80", "\ufeff": "Gebühr €"} {
 		document := mark + `<?xml version="1.0" encoding="windows-1252"?>` + modelHead +
 			`<process id="p" name="` + name + `" isExecutable="true"><startEvent id="s"/></process></definitions>`
-		if r, err := bpmn.Read("m.bpmn", []byte(document)); err != nil || r.Processes[0].Name != "Gebühr €" || r.NeedsFormat3 == "" {
+		if r, err := bpmn.Read("m.bpmn", []byte(document)); err != nil || r.Processes[0].Name != "Gebühr €" {
 			t.Errorf("got %+v, %v", r, err)
 		}
 	}

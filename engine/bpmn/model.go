@@ -20,11 +20,6 @@ type Resource struct {
 	Name string
 	// Processes are the executable processes, in document order.
 	Processes []*Process
-	// NeedsFormat2 names the first thing in the resource that a program of data
-	// format 1 cannot load; empty if there is none.
-	NeedsFormat2 string
-	// NeedsFormat3 is the same for a program of data format 2.
-	NeedsFormat3 string
 }
 
 // Process is one executable process.

@@ -26,8 +26,6 @@ type model struct {
 	findings []Finding
 	// expressions are those that have compiled, by their text.
 	expressions map[string]*feel.Expression
-	// format2 is Resource.NeedsFormat2.
-	format2 string
 }
 
 // usage is who refers to a message.
@@ -40,8 +38,7 @@ type usage struct {
 // invalid; the model is complete all the same.
 func newModel(doc *node) (*model, error) {
 	m := &model{
-		doc: doc, format2: doc.encoding.format2,
-		byID: map[string]*node{}, attached: map[*node][]*node{}, used: map[*node]usage{}, lists: map[list][]*node{},
+		doc: doc, byID: map[string]*node{}, attached: map[*node][]*node{}, used: map[*node]usage{}, lists: map[list][]*node{},
 	}
 	m.handlers = map[*node][]*node{}
 	m.expressions = map[string]*feel.Expression{}
@@ -200,11 +197,6 @@ func (m *model) listed(n *node, direction string) []*node {
 	}
 	m.lists[list{n, direction}] = flows
 	return flows
-}
-
-// needsFormat2 notes something that a program of data format 1 cannot load.
-func (m *model) needsFormat2(at *node, what string) {
-	m.format2 = cmp.Or(m.format2, what+" in element '"+at.path()+"'")
 }
 
 // fail adds a finding at a node.

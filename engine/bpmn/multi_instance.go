@@ -36,7 +36,6 @@ func OutputVariable(outputElement *feel.Expression) string {
 const loopName = "multiInstanceLoopCharacteristics"
 
 func checkLoop(m *model, n *node) {
-	m.needsFormat2(n, "a multi-instance activity")
 	if !isActivity(n.parent.name) || n.parent.isSet("triggeredByEvent", false) {
 		m.fail(n, "Only an activity can be multi-instance")
 	}

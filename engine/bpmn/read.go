@@ -62,10 +62,7 @@ func parse(resourceName string, resource []byte) (doc *node, err error) {
 	case ".bpmn", ".xml":
 		doc, err = parseXML(resource)
 	case ".yaml", ".yml":
-		text, marked := bytes.CutPrefix(resource, []byte("\ufeff"))
-		if doc, err = parseYAML(text); marked && err == nil {
-			doc.encoding.format2 = "a byte-order mark"
-		}
+		doc, err = parseYAML(bytes.TrimPrefix(resource, []byte("\ufeff")))
 	default:
 		return nil, &UnknownResourceError{resourceName}
 	}
@@ -78,7 +75,7 @@ func parse(resourceName string, resource []byte) (doc *node, err error) {
 // build builds every executable process. The resource is complete even if
 // there is an error, which names the first expression that does not compile.
 func (m *model) build(resourceName string) (r *Resource, first error) {
-	r = &Resource{Name: resourceName, NeedsFormat2: m.format2, NeedsFormat3: m.doc.encoding.format3}
+	r = &Resource{Name: resourceName}
 	for _, n := range m.processes {
 		p, err := buildProcess(m, n)
 		r.Processes, first = append(r.Processes, p), cmp.Or(first, err)

@@ -9,7 +9,6 @@ type Script struct {
 }
 
 func checkScriptTask(m *model, n *node) {
-	m.needsFormat2(n, "<"+n.name+">")
 	if len(n.extensions("script"))+len(n.extensions("taskDefinition")) != 1 {
 		m.fail(n, "Must have either one 'zeebe:script' or one 'zeebe:taskDefinition' extension element")
 	} else if script := n.extension("script"); script != nil {

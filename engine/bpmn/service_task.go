@@ -31,7 +31,6 @@ func taskHeaders(n *node) (all []Header) {
 
 // checkJobTask applies the rules of the other elements that run as a job.
 func checkJobTask(m *model, n *node) {
-	m.needsFormat2(n, "<"+n.name+">")
 	if n.extension("publishMessage") != nil {
 		m.fail(n, notYet, "Elements of type 'zeebe:publishMessage'")
 		return

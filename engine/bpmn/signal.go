@@ -23,7 +23,6 @@ func checkSignalDefinition(m *model, n *node) {
 	if n.parent == m.doc {
 		return
 	}
-	m.needsFormat2(n.parent, "a signal event")
 	if m.signal(n) == nil {
 		m.fail(n, "Must reference a signal")
 	}

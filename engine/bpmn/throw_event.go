@@ -5,7 +5,6 @@ import "slices"
 func isThrow(n *node) bool { return n.name == "intermediateThrowEvent" || n.name == "endEvent" }
 
 func checkThrowEvent(m *model, n *node) {
-	m.needsFormat2(n, "<"+n.name+">")
 	if len(n.definitions) > 1 {
 		m.fail(n, "Must have at most one event definition")
 		return
@@ -34,7 +33,6 @@ func buildThrowEvent(b *builder, n *node, e *Element) {
 }
 
 func checkLink(m *model, n *node) {
-	m.needsFormat2(n, "a link event")
 	switch name, targets := n.definitions[0].value("name"), linkTargets(n); {
 	case name == "":
 		m.fail(n, "Link name must be present and not empty.")

@@ -1,8 +1,6 @@
 package bpmn
 
 import (
-	"strings"
-
 	"github.com/payhub/payhub/engine/feel"
 )
 
@@ -32,11 +30,7 @@ func checkTimerDefinition(m *model, n *node) {
 		m.fail(n, "Must be exactly one type of timer: timeDuration, timeDate or timeCycle")
 		return
 	}
-	source := timerSource(n, kind)
-	m.parses(n, source)
-	if _, zone, _ := strings.Cut(source, "["); kind == TimerCycle && strings.Count(zone, "/") > 1 {
-		m.needsFormat2(n, "a cycle with a time zone")
-	}
+	m.parses(n, timerSource(n, kind))
 }
 
 // timerDepth says how far a timer is checked: expressions of start events are

@@ -64,7 +64,6 @@ func (n *node) extensionValue(extension, attr string) string {
 }
 
 func checkUserTask(m *model, n *node) {
-	m.needsFormat2(n, "<"+n.name+">")
 	if len(n.extensions("userTask")) > 1 {
 		m.fail(n, exactlyOne+" when exists. Please check process definition XML and retain only one extension element.", "zeebe:userTask")
 	}

@@ -37,8 +37,6 @@ type node struct {
 	line        int
 	// seq is the place in document order.
 	seq int
-	// encoding names, at the root, the document's encoding unless it is UTF-8.
-	encoding encodings
 }
 
 // attr is the attribute without a namespace of that name, as BPMN and Zeebe
@@ -142,8 +140,7 @@ func parseXML(document []byte) (*node, error) {
 	if len(document) > maxDocumentBytes {
 		return nil, &syntaxError{1, fmt.Sprintf("the document has %d bytes, the limit is %d", len(document), maxDocumentBytes)}
 	}
-	var encoding encodings
-	p := xmlParser{dec: newDecoder(document, &encoding)}
+	p := xmlParser{dec: newDecoder(document)}
 	for {
 		token, err := p.dec.Token()
 		if errors.Is(err, io.EOF) {
@@ -159,7 +156,6 @@ func parseXML(document []byte) (*node, error) {
 	if p.root == nil {
 		return nil, p.located(errors.New("the document has no root element; a BPMN model starts with bpmn:definitions"))
 	}
-	p.root.encoding = encoding
 	return p.root, nil
 }
 

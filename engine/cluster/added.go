@@ -16,7 +16,7 @@ const queryPartitions = "partitions"
 func MoveTarget(r *Router, onceName string) int32 {
 	v := r.view.Load()
 	target := record.MoveTarget(onceName, v.messages, int32(len(v.ids)))
-	if target == 0 || DataFormat(r) < 5 || !r.led(v, target) {
+	if target == 0 || !r.led(v, target) {
 		return 0
 	}
 	return target

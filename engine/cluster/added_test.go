@@ -38,19 +38,17 @@ func TestANodeThatIsCutOffDeniesNoPartition(t *testing.T) {
 	})
 }
 
-func TestATargetIsProposedOnlyOnFormat5AndWithALeader(t *testing.T) {
+func TestATargetIsProposedOnlyWithALeader(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		e := newEngines(t, 1, 2)
 		synctest.Wait()
-		for format, want := range map[int]string{4: "map[0:true]", 5: "map[0:true 2:true]"} {
-			e.nodes[0].SetShape(Shape{Partitions: 3, MessagePartitions: 1, Format: format}) // partition 3 has no leader
-			proposed := map[int32]bool{}
-			for n := range 50 {
-				proposed[MoveTarget(e.nodes[0].Router, fmt.Sprint(n))] = true
-			}
-			if fmt.Sprint(proposed) != want {
-				t.Errorf("format %d: %v, want %s", format, proposed, want)
-			}
+		e.nodes[0].SetShape(Shape{Partitions: 3, MessagePartitions: 1}) // partition 3 has no leader
+		proposed := map[int32]bool{}
+		for n := range 50 {
+			proposed[MoveTarget(e.nodes[0].Router, fmt.Sprint(n))] = true
+		}
+		if want := "map[0:true 2:true]"; fmt.Sprint(proposed) != want {
+			t.Errorf("%v, want %s", proposed, want)
 		}
 	})
 }

@@ -26,7 +26,7 @@ func translate(err error) error {
 	switch {
 	case err == nil:
 		return nil
-	case errors.Is(err, partition.ErrQueueFull), errors.Is(err, partition.ErrDiskFull):
+	case errors.Is(err, partition.ErrOverloaded), errors.Is(err, partition.ErrDiskFull):
 		return fmt.Errorf("%w: %w", ErrOverloaded, err)
 	case errors.Is(err, partition.ErrNotLeader), errors.Is(err, partition.ErrStopped):
 		return fmt.Errorf("%w: %w", ErrUnavailable, err)

@@ -274,7 +274,7 @@ func (p *replica) Leads() bool {
 // Submit accepts a command while the replica leads, and answers with the command's own value.
 func (p *replica) Submit(ctx context.Context, command record.Record) (record.Record, error) {
 	if p.full.Load() {
-		return record.Record{}, fmt.Errorf("%w: 4096 commands wait", partition.ErrQueueFull)
+		return record.Record{}, fmt.Errorf("%w: 4096 commands wait", partition.ErrOverloaded)
 	}
 	if wait := p.wait.Load(); wait != nil {
 		if err := (*wait)(ctx, command); err != nil {

@@ -48,7 +48,7 @@ func TestErrorsKeepTheirMeaning(t *testing.T) {
 		err  error
 		want error
 	}{
-		{"the queue is full", partition.ErrQueueFull, ErrOverloaded},
+		{"the queue is full", partition.ErrOverloaded, ErrOverloaded},
 		{"the disk is full", partition.ErrDiskFull, ErrOverloaded},
 		{"the leader changed on the way into the log", partition.ErrUnknownOutcome, ErrOutcomeUnknown},
 		{"the command makes the engine fail", partition.ErrQuarantined, partition.ErrQuarantined},

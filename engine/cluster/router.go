@@ -12,6 +12,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/payhub/payhub/engine/dataformat"
 	"github.com/payhub/payhub/engine/partition"
 	"github.com/payhub/payhub/engine/record"
 )
@@ -61,8 +62,9 @@ func NewRouter(config Config) *Router {
 	return r
 }
 
-// DataFormat is the data format that a router's cluster writes, as far as its node knows.
-func DataFormat(r *Router) int { return int(max(1, r.format.Load())) }
+// DataFormat is the data format that the cluster writes, as far as this node knows. No gateway serves below
+// [dataformat.OldestWritten].
+func (r *Router) DataFormat() int { return max(dataformat.OldestWritten, int(r.format.Load())) }
 
 // set replaces the view by one that change has been applied to.
 func (r *Router) set(change func(*view)) {
@@ -107,7 +109,7 @@ type Shape struct {
 	// Partitions it has, numbered from 1, and over how many of them keyed commands are spread. One that is being
 	// added is not among them yet: mail reaches it once it has a leader, and nothing else is sent there.
 	Partitions, MessagePartitions int32
-	// Format is the data format that the cluster writes; 0 is 1.
+	// Format is the data format that the cluster writes.
 	Format int
 }
 

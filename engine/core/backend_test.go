@@ -2,7 +2,6 @@ package core_test
 
 import (
 	"bytes"
-	"cmp"
 	"encoding/json"
 	"fmt"
 	"strings"
@@ -17,7 +16,6 @@ import (
 // backend runs scenarios on a core over a store in memory. Every batch goes through its coded form, as in the log.
 type backend struct {
 	limits  core.Limits
-	format  int // the data format; 0 is the newest
 	core    *core.Core
 	store   *state.Memory
 	now     int64
@@ -31,13 +29,10 @@ type backend struct {
 }
 
 func (b *backend) Reset() error {
-	*b = backend{limits: b.limits, format: b.format, checked: b.checked, hasty: b.hasty, next: 1, store: state.NewMemory(), now: start, answers: map[uint64]record.Record{}}
+	*b = backend{limits: b.limits, checked: b.checked, hasty: b.hasty, next: 1, store: state.NewMemory(), now: start, answers: map[uint64]record.Record{}}
 	b.core = core.New(1, 1, b.store, b.limits)
 	return b.drain()
 }
-
-// newestFormat is the data format in which tests run unless they name another.
-const newestFormat = 5
 
 // start is 2026-03-29T00:30:00Z: a day on which clocks in Europe are changed.
 const start = 1774744200000
@@ -64,7 +59,7 @@ func (b *backend) drain() error {
 }
 
 func (b *backend) decide(commands ...core.Command) error {
-	in := core.Input{Now: b.now, Seed: uint64(len(b.log)) + 1, Format: cmp.Or(b.format, newestFormat), Commands: commands}
+	in := core.Input{Now: b.now, Seed: uint64(len(b.log)) + 1, Commands: commands}
 	if b.checked { // a decision that comes to nothing must leave nothing behind: verify compares with a new core
 		b.core.Decide(core.Input{Now: b.now + time.Hour.Milliseconds(), Seed: in.Seed + 1, Commands: commands})
 	}

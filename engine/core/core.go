@@ -4,6 +4,7 @@
 package core
 
 import (
+	"github.com/payhub/payhub/engine/dataformat"
 	"github.com/payhub/payhub/engine/feel"
 	"github.com/payhub/payhub/engine/internal/process"
 	"github.com/payhub/payhub/engine/internal/step"
@@ -99,8 +100,8 @@ type Input struct {
 	Now int64
 	// Seed feeds what expressions draw at random.
 	Seed uint64
-	// Format is the data format that the cluster writes, as far as this node knows. A partition that has a newer one in its log keeps
-	// that.
+	// Format is the data format that the cluster writes, as far as this node knows. The partition writes at least
+	// [dataformat.OldestWritten], and keeps a newer one that it has in its log.
 	Format int
 	// ConfigurationOnly is for a cluster that waits for the raise of its format. Commands has only updates of the cluster's
 	// configuration, which every release reads. Nothing else is processed, and the partition keeps its format.
@@ -144,11 +145,11 @@ func (c *Core) Decide(in Input) Output {
 		return c.decideCommands(in.Commands)
 	}
 	raised := 0
-	if in.Format > c.decided.format {
-		raised, c.decided.format = in.Format, in.Format
+	if format := max(in.Format, dataformat.OldestWritten); format > c.decided.format {
+		raised, c.decided.format = format, format
 	}
 	c.step.Begin(in.Now, in.Seed, raised, in.Streams)
-	if in.RestoredAt != 0 && c.decided.format >= 3 {
+	if in.RestoredAt != 0 {
 		noteRestore(c.step, &in)
 	}
 	due := c.collectDue(&c.decided)
@@ -164,15 +165,6 @@ func (c *Core) decideCommands(commands []Command) Output {
 	for i := range commands {
 		if process.RejectWithoutSteps(c.step, commands[i].RequestID, &commands[i].Record) {
 			continue
-		}
-		if c.decided.format < 2 && process.RejectInFormat1(c.step, commands[i].RequestID, &commands[i].Record) {
-			continue
-		}
-		if c.decided.format < 3 {
-			process.DropUserGroups(&commands[i].Record)
-		}
-		if c.decided.format < record.ActorsFormat {
-			process.DropActor(&commands[i].Record)
 		}
 		c.step.Take(commands[i].RequestID, commands[i].Record)
 		process.Command(c.step, &commands[i].Record)

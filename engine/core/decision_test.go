@@ -7,7 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/payhub/payhub/engine/core"
 	"github.com/payhub/payhub/engine/coretest"
 	"github.com/payhub/payhub/engine/record"
 )
@@ -83,23 +82,5 @@ func TestBindingsChooseTheVersionOfAForm(t *testing.T) {
 		if want := strconv.FormatInt(forms[version].FormMetadata[0].FormKey, 10); got != want {
 			t.Errorf("%s: form %v, want %s", binding, got, want)
 		}
-	}
-}
-
-func TestFormat1WritesNoDecisionOrForm(t *testing.T) {
-	b := &backend{format: 1}
-	if err := b.Reset(); err != nil {
-		t.Fatal(err)
-	}
-	for _, name := range []string{"fees.dmn", "review.form"} {
-		answer, err := b.Send(coretest.Request{Command: &coretest.Deploy{}, Resources: []coretest.Resource{{Name: name, Content: []byte(modelText(t, name))}}})
-		if err != nil || !strings.Contains(answer.Reason, "raise-format") {
-			t.Errorf("%s: %+v, %v", name, answer, err)
-		}
-	}
-	evaluate := record.NewCommand(-1, record.DecisionEvaluationEvaluate, &record.DecisionEvaluation{DecisionID: "fee"})
-	out := b.core.Decide(core.Input{Now: b.now, Format: 1, Commands: []core.Command{{RequestID: 1, Record: evaluate}}})
-	if out.Batch != nil || len(out.Responses) != 1 || out.Responses[0].Record.RejectionType != record.NotFound {
-		t.Errorf("got %+v", out)
 	}
 }

@@ -171,20 +171,6 @@ func TestAddedPartitionKeepsTheFirstReleasesSemantics(t *testing.T) {
 	}
 }
 
-func TestFormat1RecordsNoDeletionMigrationOrInstruction(t *testing.T) {
-	b := &backend{format: 1}
-	play(t, b, "migration_boundary.bpmn", "create old")
-	at, _ := startCommand(&coretest.Start{Process: "old", At: []string{"a"}})
-	until, _ := startCommand(&coretest.Start{Process: "old", Until: []string{"a"}})
-	remove := record.NewCommand(-1, record.ResourceDeletionDelete, deletion(record.Key(1, 1)))
-	for _, command := range []record.Record{at, until, remove, migrateCommand(coretest.Request{}, &coretest.Migrate{})} {
-		out := b.core.Decide(core.Input{Now: b.now, Format: 1, Commands: []core.Command{{RequestID: 1, Record: command}}})
-		if out.Batch != nil || !strings.Contains(out.Responses[0].Record.RejectionReason, "raise-format") {
-			t.Errorf("%s: %+v", command.ValueType, out)
-		}
-	}
-}
-
 // Zeebe deletes the subscription instead.
 func TestMigrationDoesNotDropACompensation(t *testing.T) {
 	r, _ := play(t, &backend{checked: true}, "migration_events.bpmn", "create saga; complete hold1")

@@ -72,26 +72,6 @@ func TestALargeBroadcastSpreadsOverDecisionsAndSkipsLaterSubscriptions(t *testin
 	}
 }
 
-func TestFormat1WritesNoneOfTheNewEvents(t *testing.T) {
-	b := &backend{format: 1}
-	if err := b.Reset(); err != nil {
-		t.Fatal(err)
-	}
-	for _, name := range []string{"signal_catch", "escalation_boundary", "compensation", "ad_hoc", "conditional_start"} {
-		resource := coretest.Resource{Name: name + ".bpmn", Content: []byte(modelText(t, name+".bpmn"))}
-		answer, err := b.Send(coretest.Request{Command: &coretest.Deploy{}, Resources: []coretest.Resource{resource}})
-		if err != nil || !strings.Contains(answer.Reason, "raise-format") {
-			t.Errorf("%s: %+v, %v", name, answer, err)
-		}
-	}
-	for _, v := range []record.Value{&record.Signal{}, &record.ConditionalEvaluation{}, &record.AdHocSubProcessInstruction{}} {
-		out := b.core.Decide(core.Input{Now: b.now, Format: 1, Commands: []core.Command{{RequestID: 1, Record: record.NewCommand(-1, 0, v)}}})
-		if out.Batch != nil || len(out.Responses) != 1 || !strings.Contains(out.Responses[0].Record.RejectionReason, "raise-format") {
-			t.Errorf("%s: %+v", v.ValueType(), out)
-		}
-	}
-}
-
 // Zeebe 8.8 has no conditional events, so there are no traces: the expectations follow the documentation of 8.9.
 func TestConditionalEvents(t *testing.T) {
 	for _, c := range []struct{ name, model, steps, want string }{
@@ -247,7 +227,7 @@ func TestProcessesThatStartEachOtherBySignalsEndInIncidents(t *testing.T) {
 		for i, elements := range processes {
 			model += `<process id="p` + strconv.Itoa(i) + `" isExecutable="true">` + elements + `</process>`
 		}
-		b, answer := deployed(t, 2, model)
+		b, answer := deployed(t, model)
 		incidents, decisions := 0, 0
 		records := submit(t, b, record.NewCommand(-1, record.SignalBroadcast, &record.Signal{SignalName: "again", TenantID: record.DefaultTenant}))
 		for ; len(records) > 0 && decisions < 1000; records = submit(t, b) {
@@ -264,16 +244,14 @@ func TestProcessesThatStartEachOtherBySignalsEndInIncidents(t *testing.T) {
 	}
 }
 
-func TestASubProcessOpensItsBoundaryEventsOnceInEitherFormat(t *testing.T) {
-	for format := 1; format <= 2; format++ {
-		b, _ := deployed(t, format, `<process id="p" isExecutable="true"><startEvent id="s"/><subProcess id="sub"><startEvent id="inner"/></subProcess>
+func TestASubProcessOpensItsBoundaryEventsOnce(t *testing.T) {
+	b, _ := deployed(t, `<process id="p" isExecutable="true"><startEvent id="s"/><subProcess id="sub"><startEvent id="inner"/></subProcess>
 			<boundaryEvent id="b" attachedToRef="sub"><timerEventDefinition><timeDuration>PT1H</timeDuration></timerEventDefinition></boundaryEvent>
 			<sequenceFlow id="f" sourceRef="s" targetRef="sub"/></process>`)
-		create, _ := createCommand(&coretest.Create{Process: "p"})
-		timers := slices.DeleteFunc(submit(t, b, create), func(r record.Record) bool { return r.ValueType != record.TimerValue || r.Intent != record.TimerCreated })
-		if len(timers) != 1 {
-			t.Errorf("format %d: %d timers", format, len(timers))
-		}
+	create, _ := createCommand(&coretest.Create{Process: "p"})
+	timers := timersCreated(submit(t, b, create))
+	if len(timers) != 1 {
+		t.Errorf("%d timers", len(timers))
 	}
 }
 

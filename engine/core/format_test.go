@@ -3,6 +3,7 @@ package core
 import (
 	"testing"
 
+	"github.com/payhub/payhub/engine/dataformat"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/engine/state"
 )
@@ -27,12 +28,13 @@ func TestTheDataFormatIsInTheLog(t *testing.T) {
 			t.Errorf("a leader that knows of format %d: the partition writes %d, want %d", knows, got, want)
 		}
 	}
-	decide(0, 1, true)
-	decide(1, 1, true)
-	decide(2, 1, false)
-	decide(2, 2, true)
-	decide(2, 2, true)
+	const oldest = dataformat.OldestWritten
+	decide(0, 1, false)
+	decide(1, oldest, true)
+	decide(oldest+1, oldest, false)
+	decide(oldest+1, oldest+1, true)
+	decide(oldest+1, oldest+1, true)
 	m.Core = New(1, 1, m.store, Limits{})
-	decide(1, 2, true)
-	decide(3, 3, true)
+	decide(oldest, oldest+1, true)
+	decide(oldest+2, oldest+2, true)
 }

@@ -24,9 +24,8 @@ func (j journalTest) foundAfter(days int) bool {
 }
 
 // newEndedJournalTest cancels the owner while it has an incident, and appends the named entries.
-func newEndedJournalTest(t *testing.T, format int, names ...string) journalTest {
+func newEndedJournalTest(t *testing.T, names ...string) journalTest {
 	j := newJournalTest(t)
-	j.format = format
 	j.must(2, -1, record.BoundKeyBind, &record.BoundKey{TenantID: "t", API: "alias", Key: "k", ProcessInstanceKey: j.owner})
 	j.must(1, j.owner, record.JournalAppend, &record.Journal{Name: "stalled", Incident: "no progress"})
 	j.must(1, j.owner, record.ProcessInstanceCancel, &record.ProcessInstance{})
@@ -37,7 +36,7 @@ func newEndedJournalTest(t *testing.T, format int, names ...string) journalTest 
 }
 
 func TestAPinnedJournalExpiresOneRetentionAfterItIsUnpinned(t *testing.T) {
-	j := newEndedJournalTest(t, 3, record.JournalPin, "other")
+	j := newEndedJournalTest(t, record.JournalPin, "other")
 	for _, days := range []int{90, 1, 400, 30} {
 		if !j.foundAfter(days) {
 			t.Fatal("a pinned journal has expired")
@@ -49,11 +48,9 @@ func TestAPinnedJournalExpiresOneRetentionAfterItIsUnpinned(t *testing.T) {
 	}
 }
 
-func TestAJournalExpiresWithoutAPinOrOnFormat2(t *testing.T) {
-	for format, name := range map[int]string{2: record.JournalPin, 3: "other"} {
-		if j := newEndedJournalTest(t, format, name); !j.foundAfter(89) || j.foundAfter(1) {
-			t.Errorf("on format %d with the entry %s, it does not expire after 90 days", format, name)
-		}
+func TestAJournalExpiresWithoutAPin(t *testing.T) {
+	if j := newEndedJournalTest(t, "other"); !j.foundAfter(89) || j.foundAfter(1) {
+		t.Error("it does not expire after 90 days")
 	}
 }
 

@@ -1,7 +1,6 @@
 package core_test
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 	"testing"
@@ -14,7 +13,7 @@ import (
 // submit decides one command and commits its rows, without the records, which are too many to keep here.
 func submit(t *testing.T, b *backend, commands ...record.Record) (records []record.Record) {
 	t.Helper()
-	in := core.Input{Now: b.now, Format: cmp.Or(b.format, newestFormat)}
+	in := core.Input{Now: b.now}
 	for _, c := range commands {
 		in.Commands = append(in.Commands, core.Command{Record: c})
 	}
@@ -26,9 +25,9 @@ func submit(t *testing.T, b *backend, commands ...record.Record) (records []reco
 	return nil
 }
 
-func deployed(t *testing.T, format int, processes string) (*backend, coretest.Answer) {
+func deployed(t *testing.T, processes string) (*backend, coretest.Answer) {
 	t.Helper()
-	b := &backend{format: format}
+	b := &backend{}
 	if err := b.Reset(); err != nil {
 		t.Fatal(err)
 	}
@@ -40,14 +39,7 @@ func deployed(t *testing.T, format int, processes string) (*backend, coretest.An
 	return b, answer
 }
 
-func TestFormat1RejectsWhatAnOlderProgramCannotLoad(t *testing.T) {
-	_, answer := deployed(t, 1, `<process id="p" isExecutable="true"><extensionElements><z:executionListeners/></extensionElements><startEvent id="s"/></process>`)
-	if !strings.Contains(answer.Reason, "payhub cluster raise-format") {
-		t.Errorf("got %+v", answer)
-	}
-}
-
-func TestNewEncodingsAreDeployedOnlyInFormat3(t *testing.T) {
+func TestNewEncodingsAreDeployed(t *testing.T) {
 	const declaration = `<?xml version="1.0" encoding="windows-1251"?>`
 	for name, model := range map[string]string{
 		"m.bpmn": `<definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL">
@@ -55,16 +47,14 @@ func TestNewEncodingsAreDeployedOnlyInFormat3(t *testing.T) {
 		"m.dmn": `<definitions xmlns="https://www.omg.org/spec/DMN/20191111/MODEL/" id="g" name="NAME" namespace="n">
 			<decision id="d" name="d"><literalExpression><text>1</text></literalExpression></decision></definitions>`,
 	} {
-		for format, rejected := range map[int]bool{2: true, 3: false} {
-			b := &backend{format: format}
-			if err := b.Reset(); err != nil {
-				t.Fatal(err)
-			}
-			resource := coretest.Resource{Name: name, Content: []byte(declaration + strings.Replace(model, "NAME", "\xc4\xe0", 1))}
-			answer, err := b.Send(coretest.Request{Command: &coretest.Deploy{}, Resources: []coretest.Resource{resource}})
-			if err != nil || rejected != (answer.Reason != "") || rejected && !strings.Contains(answer.Reason, "needs data format 3") {
-				t.Errorf("%s in format %d: %+v, %v", name, format, answer, err)
-			}
+		b := &backend{}
+		if err := b.Reset(); err != nil {
+			t.Fatal(err)
+		}
+		resource := coretest.Resource{Name: name, Content: []byte(declaration + strings.Replace(model, "NAME", "\xc4\xe0", 1))}
+		answer, err := b.Send(coretest.Request{Command: &coretest.Deploy{}, Resources: []coretest.Resource{resource}})
+		if err != nil || answer.Reason != "" {
+			t.Errorf("%s: %+v, %v", name, answer, err)
 		}
 	}
 }
@@ -80,7 +70,7 @@ func TestRunawayModelsEndInAnIncidentAndDelayNoOtherInstance(t *testing.T) {
 		"10000 active called": `<callActivity id="a">` + call + `</callActivity><callActivity id="b">` + call + `</callActivity>
 			<sequenceFlow id="f1" sourceRef="s" targetRef="a"/><sequenceFlow id="f2" sourceRef="s" targetRef="b"/>`,
 	} {
-		b, _ := deployed(t, 1, `<process id="p" isExecutable="true"><startEvent id="s"/>`+elements+`</process>
+		b, _ := deployed(t, `<process id="p" isExecutable="true"><startEvent id="s"/>`+elements+`</process>
 			<process id="short" isExecutable="true"><startEvent id="only"/></process>`)
 		runaway, _ := createCommand(&coretest.Create{Process: "p", Variables: `{"next":"p","l":[],"x":"` + strings.Repeat("x", 4000) + `"}`})
 		short, _ := createCommand(&coretest.Create{Process: "short"})
@@ -108,7 +98,7 @@ func TestRunawayModelsEndInAnIncidentAndDelayNoOtherInstance(t *testing.T) {
 }
 
 func TestYieldingWorkGetsASmallShareAndReportsTheSendsBehindIt(t *testing.T) {
-	b, _ := deployed(t, 1, `<message id="m" name="m"><extensionElements><z:subscription correlationKey="=1"/></extensionElements></message>
+	b, _ := deployed(t, `<message id="m" name="m"><extensionElements><z:subscription correlationKey="=1"/></extensionElements></message>
 		<process id="loop" isExecutable="true"><startEvent id="s"/><exclusiveGateway id="a"/><exclusiveGateway id="b"/>
 			<sequenceFlow id="f1" sourceRef="s" targetRef="a"/><sequenceFlow id="f2" sourceRef="a" targetRef="b"/>
 			<sequenceFlow id="f3" sourceRef="b" targetRef="a"/></process>
@@ -117,11 +107,11 @@ func TestYieldingWorkGetsASmallShareAndReportsTheSendsBehindIt(t *testing.T) {
 	loop, _ := createCommand(&coretest.Create{Process: "loop"})
 	wait, _ := createCommand(&coretest.Create{Process: "wait"})
 	submit(t, b, loop)
-	full, yielding := b.core.Decide(core.Input{Now: b.now, Format: 1}), b.core.Decide(core.Input{Now: b.now, Format: 1, Yield: true})
+	full, yielding := b.core.Decide(core.Input{Now: b.now}), b.core.Decide(core.Input{Now: b.now, Yield: true})
 	if n, of := len(yielding.Batch.Records), len(full.Batch.Records); 50*n > of || yielding.DeferredSends {
 		t.Errorf("a yielding decision has %d records and a full one %d; deferred sends: %v", n, of, yielding.DeferredSends)
 	}
-	if !b.core.Decide(core.Input{Now: b.now, Format: 1, Yield: true, Commands: []core.Command{{Record: wait}}}).DeferredSends {
+	if !b.core.Decide(core.Input{Now: b.now, Yield: true, Commands: []core.Command{{Record: wait}}}).DeferredSends {
 		t.Error("the deferred subscription is not reported")
 	}
 }

@@ -52,8 +52,8 @@ func (c *Core) Lookup(request LookupRequest) Lookup {
 	if request.Tenants != "" {
 		return Lookup{Found: true, Owners: c.owners(request)}
 	}
-	if request.API == record.RestoreAPI { // format 1 has no journal in which a client could record the recovery
-		return Lookup{Found: c.cursors.format >= 2, State: record.InstanceCompleted, EndedAt: c.view.RestoredAt()}
+	if request.API == record.RestoreAPI {
+		return Lookup{Found: true, State: record.InstanceCompleted, EndedAt: c.view.RestoredAt()}
 	}
 	var once *record.CreatedOnce
 	key := request.ProcessInstanceKey

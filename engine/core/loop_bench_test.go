@@ -22,7 +22,7 @@ func BenchmarkLoopScaling(b *testing.B) {
 	for _, kind := range loopKinds {
 		b.Run(kind.name, func(b *testing.B) {
 			measure := func(n int) time.Duration {
-				e := newLoopEngine(b, newestFormat, kind.model.String())
+				e := newLoopEngine(b, kind.model.String())
 				before := cpuTime(b)
 				e.start(n)
 				e.pay(n)

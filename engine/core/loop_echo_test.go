@@ -13,7 +13,7 @@ func TestALoopOfCallsThatCopyAllVariablesIsNotEndless(t *testing.T) {
 		<scriptTask id="rate"><extensionElements>` + doubleTask + `</extensionElements></scriptTask></process>`
 	calls := itemLoop{kind: "callActivity", output: collects, extension: `<z:calledElement processId="fee"/>
 		<z:ioMapping><z:output source="=r" target="r"/></z:ioMapping>`}
-	e := newLoopEngine(t, newestFormat, calls.String()+fee)
+	e := newLoopEngine(t, calls.String()+fee)
 	items := list(1000, func(i int) string { return fmt.Sprint(i) })
 	e.do(-1, record.ProcessInstanceCreationCreate, creation(t, "p", `{"items":`+items+`,"list":"`+strings.Repeat("x", 85_000)+`"}`))
 	e.wantResults(list(1000, doubled))
@@ -27,13 +27,13 @@ func TestNoEchoReplacesTheOutputCollection(t *testing.T) {
 
 	t.Run("an end listener", func(t *testing.T) {
 		listener := `<z:executionListeners><z:executionListener eventType="end" type="pay"/></z:executionListeners>`
-		e := newLoopEngine(t, newestFormat, itemLoop{kind: "scriptTask", extension: doubleTask + listener, output: output}.String())
+		e := newLoopEngine(t, itemLoop{kind: "scriptTask", extension: doubleTask + listener, output: output}.String())
 		e.start(3)
 		e.work(3, nil, echo)
 		e.wantResults("[2,4,6]")
 	})
 	t.Run("SetVariables", func(t *testing.T) {
-		e := newLoopEngine(t, newestFormat, itemLoop{kind: "serviceTask", extension: payTask, output: output}.String())
+		e := newLoopEngine(t, itemLoop{kind: "serviceTask", extension: payTask, output: output}.String())
 		e.start(3)
 		request := &record.JobBatch{Type: "pay", Worker: "w", Timeout: 1000, MaxJobsToActivate: 3}
 		batch := e.do(-1, record.JobBatchActivate, request).Value.(*record.JobBatch)
@@ -48,7 +48,7 @@ func TestNoEchoReplacesTheOutputCollection(t *testing.T) {
 		model := strings.Replace(itemLoop{kind: "subProcess", output: output}.String(), "</subProcess>", `<startEvent id="is"/>
 			<sequenceFlow id="if" sourceRef="is" targetRef="t"/><serviceTask id="t"><extensionElements>`+payTask+`</extensionElements></serviceTask>
 			<boundaryEvent id="b" attachedToRef="t"><messageEventDefinition messageRef="m"/></boundaryEvent></subProcess>`, 1)
-		e := newLoopEngine(t, newestFormat, model+`<message id="m" name="paid">
+		e := newLoopEngine(t, model+`<message id="m" name="paid">
 			<extensionElements><z:subscription correlationKey="=item"/></extensionElements></message>`)
 		e.start(3)
 		for _, item := range []string{"1", "2", "3"} {

@@ -15,11 +15,10 @@ import (
 
 // loopEngine runs one instance of the process p on the real storage. It keeps only a summary of the records.
 type loopEngine struct {
-	t      testing.TB
-	core   *core.Core
-	store  *storage.Store
-	format int
-	index  uint64
+	t     testing.TB
+	core  *core.Core
+	store *storage.Store
+	index uint64
 
 	root, body int64
 	logBytes   int
@@ -28,14 +27,14 @@ type loopEngine struct {
 	results    map[int64]string // the last exported value of the variable results, by scope
 }
 
-func newLoopEngine(t testing.TB, format int, processes string) *loopEngine {
+func newLoopEngine(t testing.TB, processes string) *loopEngine {
 	t.Helper()
 	store, err := storage.Open(t.TempDir(), storage.Options{Ordered: state.Ordered})
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { store.Close() })
-	e := &loopEngine{t: t, core: core.New(1, 1, store, core.Limits{}), store: store, format: format, results: map[int64]string{}}
+	e := &loopEngine{t: t, core: core.New(1, 1, store, core.Limits{}), store: store, results: map[int64]string{}}
 	model := `<definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL" xmlns:z="http://camunda.org/schema/zeebe/1.0">` +
 		processes + `</definitions>`
 	e.do(-1, record.DeploymentCreate, &record.Deployment{
@@ -58,7 +57,7 @@ func (e *loopEngine) do(key int64, intent record.Intent, value record.Value) rec
 }
 
 func (e *loopEngine) decide(commands ...core.Command) core.Output {
-	out := e.core.Decide(core.Input{Now: start, Format: e.format, Commands: commands})
+	out := e.core.Decide(core.Input{Now: start, Commands: commands})
 	if out.Batch == nil {
 		return out
 	}
@@ -220,7 +219,7 @@ var loopKinds = []struct {
 }
 
 func runLoop(t testing.TB, model itemLoop, n int) *loopEngine {
-	e := newLoopEngine(t, newestFormat, model.String())
+	e := newLoopEngine(t, model.String())
 	e.start(n)
 	e.pay(n)
 	return e
@@ -251,7 +250,7 @@ func TestALoopWritesInProportionToItsItems(t *testing.T) {
 func TestIterationsSeeEveryEarlierOutputOfALargeLoop(t *testing.T) {
 	model := payLoop
 	model.sequential, model.condition = true, `=count(results[item != null]) = 150`
-	e := newLoopEngine(t, newestFormat, model.String())
+	e := newLoopEngine(t, model.String())
 	e.start(200)
 	e.work(200, nil, func(item int, seen record.Document) string {
 		if results, _ := seen.Get("results"); string(results.Value) != receipts(200, item-1) {
@@ -266,7 +265,7 @@ func TestAConditionalEventSeesEachOutputOfALargeLoop(t *testing.T) {
 	model := payLoop
 	model.beside = `<boundaryEvent id="enough" attachedToRef="each"><conditionalEventDefinition>
 		<condition>=results[150] != null</condition></conditionalEventDefinition></boundaryEvent>`
-	e := newLoopEngine(t, newestFormat, model.String())
+	e := newLoopEngine(t, model.String())
 	e.start(200)
 	e.pay(150)
 	if got := e.results[e.body]; !e.completed || got != receipts(200, 150) {
@@ -276,7 +275,7 @@ func TestAConditionalEventSeesEachOutputOfALargeLoop(t *testing.T) {
 }
 
 func TestALargeOutputCollectionCanBeReplaced(t *testing.T) {
-	e := newLoopEngine(t, newestFormat, payLoop.String())
+	e := newLoopEngine(t, payLoop.String())
 	e.start(200)
 	e.pay(150)
 	replaced := e.document(`{"results":` + list(200, func(int) string { return receipt(0) }) + `}`)
@@ -290,21 +289,6 @@ func TestALargeOutputCollectionCanBeReplaced(t *testing.T) {
 	}))
 }
 
-// Format 2 has no rows for large values. Its loops continue both before and after the format is raised.
-func TestALoopContinuesWhenTheFormatIsRaised(t *testing.T) {
-	e := newLoopEngine(t, 2, payLoop.String())
-	e.start(1200)
-	e.pay(100)
-	view := state.NewView(e.store, state.NewDefinitions())
-	stored, _ := view.StoredVariables(e.body).Get("results")
-	if string(stored.Value) != receipts(1200, 100) || view.ElementInstance(e.root).LargestLoop != 0 {
-		t.Fatal("format 2 has rows that the release of format 2 cannot read")
-	}
-	e.format, e.core = 3, core.New(1, 1, e.store, core.Limits{})
-	e.pay(1100)
-	e.wantResults(receipts(1200, 1200))
-}
-
 func TestStaleCopiesOfTheOutputCollectionLoseNoResult(t *testing.T) {
 	const payout = `<process id="payout" isExecutable="true"><startEvent id="ps"/><sequenceFlow id="pf" sourceRef="ps" targetRef="pay"/>
 		<serviceTask id="pay"><extensionElements>` + payTask + `</extensionElements></serviceTask></process>`
@@ -313,7 +297,7 @@ func TestStaleCopiesOfTheOutputCollectionLoseNoResult(t *testing.T) {
 	}
 	for name, model := range map[string]string{"called processes": calls.String() + payout, "workers that return all": payLoop.String()} {
 		t.Run(name, func(t *testing.T) {
-			e := newLoopEngine(t, newestFormat, model)
+			e := newLoopEngine(t, model)
 			e.start(3)
 			e.work(3, nil, func(item int, seen record.Document) string {
 				return strings.Replace(seen.String(), `"r":null`, `"r":`+doubled(item), 1)
@@ -338,7 +322,7 @@ func TestALoopBeyondItsLimitsRaisesOneIncident(t *testing.T) {
 	}
 	model := payLoop
 	model.sequential = true
-	e = newLoopEngine(t, newestFormat, model.String())
+	e = newLoopEngine(t, model.String())
 	e.start(20)
 	e.work(20, []string{"item"}, func(int, record.Document) string { return `{"r":"` + strings.Repeat("x", 3<<20) + `"}` })
 	if len(e.incidents) != 1 || !strings.Contains(e.incidents[0], "output collection to have at most 16777216 bytes") {

@@ -3,7 +3,6 @@ package core_test
 import (
 	"fmt"
 	"slices"
-	"strconv"
 	"testing"
 	"time"
 
@@ -38,9 +37,8 @@ type messenger struct {
 	deployed  []map[string]string
 }
 
-func newMessenger(t *testing.T, format int) *messenger {
+func newMessenger(t *testing.T) *messenger {
 	m := &messenger{cluster: newCluster(t, 3), home: record.PartitionForCorrelationKey("k", 3)}
-	m.format = format
 	m.deploy("messages.bpmn", messageModels)
 	for _, member := range m.members {
 		m.deployed = append(m.deployed, rows(member.store))
@@ -117,23 +115,21 @@ func ttls(n int, pattern ...time.Duration) []time.Duration {
 }
 
 func TestABusySubscriptionGetsEveryMessageInOrder(t *testing.T) {
-	for _, format := range []int{2, newestFormat} {
-		for _, pattern := range [][]time.Duration{{0}, {time.Millisecond}, {0, time.Hour, 0}} {
-			t.Run(fmt.Sprintf("format %d, TTLs %v", format, pattern), func(t *testing.T) {
-				m := newMessenger(t, format)
-				m.collector()
-				m.faults = faults{lose: 20, repeat: 20, crash: 20}
-				m.publish("row", ttls(60, pattern...)...)
-				m.now += time.Second.Milliseconds()
-				m.expect(oneTo(60))
-			})
-		}
+	for _, pattern := range [][]time.Duration{{0}, {time.Millisecond}, {0, time.Hour, 0}} {
+		t.Run(fmt.Sprintf("TTLs %v", pattern), func(t *testing.T) {
+			m := newMessenger(t)
+			m.collector()
+			m.faults = faults{lose: 20, repeat: 20, crash: 20}
+			m.publish("row", ttls(60, pattern...)...)
+			m.now += time.Second.Milliseconds()
+			m.expect(oneTo(60))
+		})
 	}
 }
 
 func TestAMessageWithoutATTLReachesOnlySubscriptionsThatWereOpen(t *testing.T) {
 	t.Run("a later one", func(t *testing.T) {
-		m := newMessenger(t, newestFormat)
+		m := newMessenger(t)
 		first := m.collector()
 		m.cancel(first)
 		m.begin(record.PartitionOf(first), -1, record.ProcessInstanceCreationCreate, creation(t, "collector", `{}`))
@@ -143,7 +139,7 @@ func TestAMessageWithoutATTLReachesOnlySubscriptionsThatWereOpen(t *testing.T) {
 		m.expect([]int{11})
 	})
 	t.Run("another open one", func(t *testing.T) {
-		m := newMessenger(t, newestFormat)
+		m := newMessenger(t)
 		first := m.collector()
 		m.collector()
 		m.publish("row", ttls(10, 0)...)
@@ -153,7 +149,7 @@ func TestAMessageWithoutATTLReachesOnlySubscriptionsThatWereOpen(t *testing.T) {
 }
 
 func TestAMessageDoesNotExpireBehindABacklog(t *testing.T) {
-	m := newMessenger(t, newestFormat)
+	m := newMessenger(t)
 	m.publish("row", ttls(20, time.Hour)...)
 	m.busyCollector()
 	m.publish("row", time.Hour, time.Millisecond, 0)
@@ -169,7 +165,7 @@ func TestAMessageDoesNotExpireBehindABacklog(t *testing.T) {
 }
 
 func TestRejectedMessagesStayAvailableToTheirProcess(t *testing.T) {
-	m := newMessenger(t, newestFormat)
+	m := newMessenger(t)
 	first := m.collector()
 	m.publish("row", ttls(10, time.Hour)...)
 	m.come()
@@ -191,22 +187,18 @@ func (m *messenger) endAccount() {
 }
 
 func TestBufferedMessagesStartInstancesInOrder(t *testing.T) {
-	for _, format := range []int{4, newestFormat} {
-		t.Run(strconv.Itoa(format), func(t *testing.T) {
-			m := newMessenger(t, format)
-			for range 10 {
-				m.publish("debit", time.Hour)
-				m.publish("credit", time.Hour)
-			}
-			for range 20 {
-				m.endAccount()
-			}
-			if got := m.numbers("MESSAGE_START_EVENT_SUBSCRIPTION", "CORRELATED"); !slices.Equal(got, oneTo(20)) {
-				t.Errorf("started by %v", got)
-			}
-			m.expect(nil)
-		})
+	m := newMessenger(t)
+	for range 10 {
+		m.publish("debit", time.Hour)
+		m.publish("credit", time.Hour)
 	}
+	for range 20 {
+		m.endAccount()
+	}
+	if got := m.numbers("MESSAGE_START_EVENT_SUBSCRIPTION", "CORRELATED"); !slices.Equal(got, oneTo(20)) {
+		t.Errorf("started by %v", got)
+	}
+	m.expect(nil)
 }
 
 // countingReader counts the rows that are read.
@@ -237,7 +229,7 @@ func TestTheCostOfAMessageDoesNotGrowWithTheEarlierOnesOfItsKey(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			m := newMessenger(t, 4)
+			m := newMessenger(t)
 			m.collector()
 			home := m.member(m.home)
 			store := &countingReader{Reader: home.store}
@@ -250,27 +242,12 @@ func TestTheCostOfAMessageDoesNotGrowWithTheEarlierOnesOfItsKey(t *testing.T) {
 				}
 				return store.reads
 			}
-			readsOf(20)
-			m.format = newestFormat // the buffer is older than the format
-			readsOf(20)
+			readsOf(40)
 			early := readsOf(20)
 			readsOf(100)
 			if late := readsOf(20); late > early {
 				t.Errorf("20 steps read %d rows at first, and %d rows after 100 more", early, late)
 			}
 		})
-	}
-}
-
-func TestEarlierFormatsStoreNoMessageCursor(t *testing.T) {
-	stored := func(format int) int {
-		m := newMessenger(t, format)
-		m.collector()
-		m.publish("row", ttls(10, time.Hour)...)
-		m.come()
-		return m.member(m.home).store.Len()
-	}
-	if before, now := stored(4), stored(5); now != before+1 {
-		t.Errorf("format 4 stores %d rows and format 5 stores %d, want one more for the cursor", before, now)
 	}
 }

@@ -16,9 +16,8 @@ const moveRetention = 90 * 24 * time.Hour
 // enlarged is a cluster that was formed with one partition, the home of every key, and has three now.
 type enlarged struct{ *cluster }
 
-func newEnlarged(t *testing.T, format int) enlarged {
+func newEnlarged(t *testing.T) enlarged {
 	c := enlarged{newCluster(t, 1)}
-	c.format = format
 	c.deploy("loop.bpmn", loopModel)
 	c.deploy("settle.bpmn", strings.Replace(loopModel, `id="loop"`, `id="settle"`, 1))
 	c.add()
@@ -99,7 +98,7 @@ func (c enlarged) restore() enlarged {
 		c.Fatal(err)
 	}
 	again := enlarged{&cluster{c.T, c.restored()}}
-	again.format, again.now = c.format, c.now+time.Hour.Milliseconds()
+	again.now = c.now + time.Hour.Milliseconds()
 	for _, m := range again.members {
 		m.restoredAt = again.now + int64(m.id) // each node has its own time
 		m.restoredFrom = again.now             // it grows with each backup, as a position does
@@ -109,7 +108,7 @@ func (c enlarged) restore() enlarged {
 }
 
 func TestAPaymentMovesAndItsKeyStaysAtHome(t *testing.T) {
-	c := newEnlarged(t, 5)
+	c := newEnlarged(t)
 	v := paymentTo(2, "k")
 	v.Extras.Companions = []record.Companion{{TenantID: "t", API: "test", IdempotencyKey: "companion", BpmnProcessID: "settle"}}
 	first := c.pay(v)
@@ -146,7 +145,7 @@ func TestAPaymentMovesAndItsKeyStaysAtHome(t *testing.T) {
 // docs/benchmarks.md states this cost.
 func TestTheCostOfAMove(t *testing.T) {
 	cost := func(target int32) (records, entries int) {
-		c := newEnlarged(t, 5)
+		c := newEnlarged(t)
 		records, entries = len(c.records), len(c.member(1).log)+len(c.member(2).log)
 		c.pay(paymentTo(target, "k"))
 		return len(c.records) - records, len(c.member(1).log) + len(c.member(2).log) - entries
@@ -158,22 +157,19 @@ func TestTheCostOfAMove(t *testing.T) {
 	}
 }
 
-func TestOnlyPaymentsMoveAndOnlyOnFormat5(t *testing.T) {
+func TestOnlyPaymentsMove(t *testing.T) {
 	register := paymentTo(2, "k")
 	register.Extras.Rules = record.JournalRules{}
-	for name, test := range map[string]struct {
-		format   int
-		creation *record.CreatedOnce
-	}{"format 4": {4, paymentTo(2, "k")}, "a register": {5, register}, "the home as the target": {5, paymentTo(1, "k")}} {
-		c := newEnlarged(t, test.format)
-		if created := c.pay(test.creation); record.PartitionOf(created.Key) != 1 || c.atHome("k").State != record.InstanceActive {
+	for name, creation := range map[string]*record.CreatedOnce{"a register": register, "the home as the target": paymentTo(1, "k")} {
+		c := newEnlarged(t)
+		if created := c.pay(creation); record.PartitionOf(created.Key) != 1 || c.atHome("k").State != record.InstanceActive {
 			t.Errorf("%s: instance %d, %+v", name, created.Key, c.atHome("k"))
 		}
 	}
 }
 
 func TestAKeyWaitsForItsTargetThroughAFailover(t *testing.T) {
-	c := newEnlarged(t, 5)
+	c := newEnlarged(t)
 	request := c.beginPayment(paymentTo(2, "k"))
 	c.lead(c.member(1))
 	c.now += 2 * moveRetention.Milliseconds()
@@ -195,7 +191,7 @@ func TestAKeyWaitsForItsTargetThroughAFailover(t *testing.T) {
 }
 
 func TestNewPaymentsStayAtHomeWhileATargetIsFarBehind(t *testing.T) {
-	c := newEnlarged(t, 5)
+	c := newEnlarged(t)
 	for n := range 1024 {
 		c.beginPayment(paymentTo(2, fmt.Sprint(n)))
 	}
@@ -205,7 +201,7 @@ func TestNewPaymentsStayAtHomeWhileATargetIsFarBehind(t *testing.T) {
 }
 
 func TestAPaymentStartsAtHomeIfItsTargetLacksTheFlow(t *testing.T) {
-	c := newEnlarged(t, 5)
+	c := newEnlarged(t)
 	c.add() // it gets no deployments
 	created := c.pay(paymentTo(4, "k"))
 	if created.Intent != record.CreatedOnceExtended || !slices.Equal(c.instances("k"), []int64{created.Key}) {
@@ -225,7 +221,7 @@ func TestAPaymentStartsAtHomeIfItsTargetLacksTheFlow(t *testing.T) {
 
 // A signal takes a journal whose instance is absent for ended, so the instance must be there as soon as its key can be known.
 func TestADeferredMoveActivatesItsInstanceAtOnce(t *testing.T) {
-	c := newEnlarged(t, 5)
+	c := newEnlarged(t)
 	c.limits = core.Limits{MaxRecords: 1}
 	c.lead(c.member(2))
 	for n := range 5 {
@@ -250,7 +246,7 @@ func TestADeferredMoveActivatesItsInstanceAtOnce(t *testing.T) {
 }
 
 func TestAPointerExpiresOnlyWithItsPayment(t *testing.T) {
-	c := newEnlarged(t, 5)
+	c := newEnlarged(t)
 	first := c.pay(paymentTo(2, "k")).Key
 	c.pass(3 * moveRetention)
 	if c.atHome("k").ProcessInstanceKey != first {
@@ -275,7 +271,7 @@ func TestAPointerExpiresOnlyWithItsPayment(t *testing.T) {
 }
 
 func TestARestoreDropsAMoveThatHadNotReachedItsTarget(t *testing.T) {
-	c := newEnlarged(t, 5)
+	c := newEnlarged(t)
 	c.beginPayment(paymentTo(2, "started"))
 	c.deliver(1)
 	c.beginPayment(paymentTo(2, "sent"))
@@ -297,7 +293,7 @@ func TestARestoreDropsAMoveThatHadNotReachedItsTarget(t *testing.T) {
 }
 
 func TestAPartitionThatIsAddedAfterARestoreLearnsOfIt(t *testing.T) {
-	c := newEnlarged(t, 5).restore()
+	c := newEnlarged(t).restore()
 	c.add()
 	c.must(1, -1, record.RoutingUpdate, &record.Routing{Partitions: 4})
 	c.pay(paymentTo(4, "may repeat a lost payment"))
@@ -310,7 +306,7 @@ func TestAPartitionThatIsAddedAfterARestoreLearnsOfIt(t *testing.T) {
 func TestEveryKeyHasOneInstanceUnderFaults(t *testing.T) {
 	const keys = 20
 	for seed := range uint64(12) {
-		c := newEnlarged(t, 5)
+		c := newEnlarged(t)
 		c.add() // it declines
 		c.random, c.faults = newWorld(1, seed, faults{}).random, faults{lose: 20, repeat: 20, crash: 20}
 		c.limits.MaxRecords = []int{1, 20, 5000}[seed%3]
@@ -353,7 +349,7 @@ func (c enlarged) expectOneInstance(key string) {
 	}
 }
 
-// A cluster that was never enlarged must write what a program of data format 4 reads.
+// Logs of data format 4 have this encoding.
 func TestACreationWithoutAMoveKeepsItsEncoding(t *testing.T) {
 	c := record.NewEncoder(nil)
 	paymentTo(0, "k").Fields(&c)

@@ -9,7 +9,7 @@ import (
 )
 
 func TestALeaderThatWasRestoredLaterIsNoSecondRestore(t *testing.T) {
-	c := newEnlarged(t, 5).restore()
+	c := newEnlarged(t).restore()
 	c.pay(paymentTo(2, "k"))
 	expectMarks := func(when string, want int) {
 		t.Helper()

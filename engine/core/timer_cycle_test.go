@@ -46,7 +46,7 @@ func (e *cycleEngine) do(key int64, intent record.Intent, value record.Value) {
 
 // decide uses a new core each time, so that a cycle depends only on what is stored.
 func (e *cycleEngine) decide(commands ...core.Command) {
-	out := core.New(1, 1, e.store, core.Limits{}).Decide(core.Input{Now: e.now, Format: newestFormat, Commands: commands})
+	out := core.New(1, 1, e.store, core.Limits{}).Decide(core.Input{Now: e.now, Commands: commands})
 	if out.Batch == nil {
 		return
 	}

@@ -28,8 +28,8 @@ func signature(id, extensions string) string {
 
 const signatories = `<z:assignmentDefinition candidateGroups="signatories"/>`
 
-func startSigning(t *testing.T, format int, elements, others string) *signing {
-	b, answer := deployed(t, format, `<process id="p" isExecutable="true"><startEvent id="s"/>`+elements+`</process>`+others)
+func startSigning(t *testing.T, elements, others string) *signing {
+	b, answer := deployed(t, `<process id="p" isExecutable="true"><startEvent id="s"/>`+elements+`</process>`+others)
 	if answer.Rejection != "" {
 		t.Fatal(answer.Reason)
 	}
@@ -43,7 +43,7 @@ func startSigning(t *testing.T, format int, elements, others string) *signing {
 // send returns the reason of a rejection.
 func (s *signing) send(key int64, intent record.Intent, value record.Value) (rejection string) {
 	command := core.Command{RequestID: 1, Record: record.NewCommand(key, intent, value)}
-	out := s.b.core.Decide(core.Input{Now: s.b.now, Format: s.b.format, Commands: []core.Command{command}})
+	out := s.b.core.Decide(core.Input{Now: s.b.now, Commands: []core.Command{command}})
 	s.b.store.Apply(out.Batch.Rows)
 	s.b.core.Committed(out.Batch)
 	s.records = append(s.records, out.Batch.Records...)
@@ -92,7 +92,7 @@ func (s *signing) exported() string {
 }
 
 func TestDistinctTasksCompareNamesAndSubjects(t *testing.T) {
-	s := startSigning(t, record.ActorsFormat, signature("a", signatories)+signature("b", signatories), "")
+	s := startSigning(t, signature("a", signatories)+signature("b", signatories), "")
 	s.want(s.complete("a", ann, "signatories"), "")
 	s.want(s.complete("b", ann, "signatories"), "needs a different user")
 	s.want(s.complete("b", record.Actor{Name: "anne", ID: ann.ID}, "signatories"), "needs a different user")
@@ -106,14 +106,14 @@ func TestDistinctTasksCoverCalledProcesses(t *testing.T) {
 		`<callActivity id="c"><extensionElements><z:calledElement processId="called"/></extensionElements></callActivity>`
 	called := `<process id="called" isExecutable="true"><startEvent id="t"/>` +
 		strings.Replace(signature("a", signatories), `sourceRef="s"`, `sourceRef="t"`, 1) + `</process>`
-	s := startSigning(t, record.ActorsFormat, call+signature("b", signatories), called)
+	s := startSigning(t, call+signature("b", signatories), called)
 	s.want(s.complete("a", ann, "signatories"), "")
 	s.want(s.complete("b", ann, "signatories"), "needs a different user")
 }
 
 func TestAUserCannotCompleteTwoDistinctTasksWhileTheirListenersRun(t *testing.T) {
 	const heard = signatories + `<z:taskListeners><z:taskListener eventType="completing" type="check"/></z:taskListeners>`
-	s := startSigning(t, record.ActorsFormat, signature("a", heard)+signature("b", heard), "")
+	s := startSigning(t, signature("a", heard)+signature("b", heard), "")
 	finishListener := func(element string) string {
 		return s.send(s.latest(record.JobValue, element), record.JobComplete, &record.Job{TenantID: record.DefaultTenant})
 	}
@@ -126,9 +126,7 @@ func TestAUserCannotCompleteTwoDistinctTasksWhileTheirListenersRun(t *testing.T)
 }
 
 func TestADistinctTaskThatCannotHoldItsRuleIsAnIncident(t *testing.T) {
-	s := startSigning(t, record.ActorsFormat-1, signature("a", signatories), "")
-	s.want(s.exported(), "needs data format 8")
-	s = startSigning(t, record.ActorsFormat, signature("a", ""), "")
+	s := startSigning(t, signature("a", ""), "")
 	s.want(s.exported(), "no assignee and no candidates")
 }
 
@@ -140,13 +138,9 @@ func TestCompletedByReadsNoVariable(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := startSigning(t, record.ActorsFormat, task, "")
+	s := startSigning(t, task, "")
 	s.send(s.latest(record.UserTaskValue, "a"), record.UserTaskComplete, &record.UserTask{Actor: ann, Variables: own})
 	s.want(s.exported(), `"read":["ann",null,null,"eve"]`)
 	s.complete("a", record.Actor{})
-	s.want(s.exported(), `"read":[null,null,null,null]`)
-
-	s = startSigning(t, record.ActorsFormat-1, task, "")
-	s.complete("a", ann)
 	s.want(s.exported(), `"read":[null,null,null,null]`)
 }

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/payhub/payhub/engine/core"
 	"github.com/payhub/payhub/engine/coretest"
 	"github.com/payhub/payhub/engine/record"
 )
@@ -102,19 +101,6 @@ func TestAModificationEndsAnInstanceAfterItsCancelingListener(t *testing.T) {
 		modify listeners_scopes terminate task terminate other; complete task`)
 	if got := r.Section("elements")[0]; !strings.HasSuffix(got, "terminated") {
 		t.Errorf("got %s", got)
-	}
-}
-
-func TestFormat1LogsNoUserTaskOrJobResult(t *testing.T) {
-	b, _ := deployed(t, 1, `<process id="p" isExecutable="true"><startEvent id="s"/></process>`)
-	complete := record.NewCommand(record.Key(1, 99), record.UserTaskComplete, &record.UserTask{})
-	out := b.core.Decide(core.Input{Now: b.now, Format: 1, Commands: []core.Command{{RequestID: 1, Record: complete}}})
-	if out.Batch != nil || len(out.Responses) != 1 || out.Responses[0].Record.RejectionType != record.NotFound {
-		t.Errorf("got %+v", out)
-	}
-	records := submit(t, b, record.NewCommand(record.Key(1, 99), record.JobComplete, &record.Job{Result: &record.JobResult{Denied: true}}))
-	if len(records) != 2 || records[0].Value.(*record.Job).Result != nil || records[1].Value.(*record.Job).Result != nil {
-		t.Errorf("got %+v", records)
 	}
 }
 

@@ -15,7 +15,6 @@ import (
 // world is a cluster of partitions whose mail goes through real couriers and a network that may lose, repeat and
 // reorder it, and whose leaders may change. It is a coretest.Backend: scenarios run on it as on one partition.
 type world struct {
-	format  int
 	count   int32
 	faults  faults
 	limits  core.Limits
@@ -94,7 +93,7 @@ func (w *world) chance(percent int) bool { return percent > 0 && w.random.IntN(1
 // decide has a partition decide and commits.
 func (w *world) decide(m *member, commands ...core.Command) (core.Output, error) {
 	out := m.core.Decide(core.Input{
-		Format: max(2, w.format), Now: w.now, Seed: uint64(len(m.log)) + 1, Commands: commands, RestoredAt: m.restoredAt,
+		Now: w.now, Seed: uint64(len(m.log)) + 1, Commands: commands, RestoredAt: m.restoredAt,
 		RestoredFrom: m.restoredFrom,
 	})
 	if out.Batch == nil {

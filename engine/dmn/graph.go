@@ -69,9 +69,6 @@ func (l *loader) load(resource string, data []byte, qualifier string) (*Model, e
 		ID: root.attr("id"), Name: root.attr("name"), Namespace: root.attr("namespace"),
 		standard: l.options.Profile == feel.DMN, byID: map[string]*node{},
 	}
-	if !slices.Contains(format2Encodings, strings.ToUpper(root.encoding)) {
-		m.NeedsFormat3 = "the encoding " + root.encoding
-	}
 	if err := validate(root, m.standard, map[string]bool{}); err != nil {
 		return nil, err
 	}

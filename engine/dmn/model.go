@@ -28,8 +28,6 @@ type Model struct {
 	Decisions []Decision
 	// Warnings name what is valid but unlikely to be intended, each with its place.
 	Warnings []string
-	// NeedsFormat3 names what a program of data format 2 cannot load; empty if there is nothing.
-	NeedsFormat3 string
 
 	standard bool
 	nodes    []*node

@@ -23,7 +23,6 @@ const zeebeNamespace = "http://camunda.org/schema/zeebe/1.0"
 
 // element is an element of the resource's DMN namespace, or one of Zeebe's extensions.
 type element struct {
-	encoding     string // at the root: the declared encoding from which the resource was converted
 	resource     string
 	line, column int
 	name         string
@@ -90,7 +89,7 @@ func readXML(resource string, data []byte) (*element, error) {
 	if len(data) > maxResourceSize {
 		return nil, fmt.Errorf("'%s': the resource has %d bytes, more than the limit of %d", resource, len(data), maxResourceSize)
 	}
-	data, encoding, err := xmltext.ToUTF8(data)
+	data, _, err := xmltext.ToUTF8(data)
 	if err != nil {
 		return nil, fmt.Errorf("'%s': line 1, column 1: %w", resource, err)
 	}
@@ -124,7 +123,6 @@ func readXML(resource string, data []byte) (*element, error) {
 			open.text = append(open.text, t...)
 		}
 		if errors.Is(err, io.EOF) && len(document.children) > 0 {
-			document.children[0].encoding = encoding
 			return document.children[0], nil
 		}
 		if err != nil {
@@ -138,6 +136,3 @@ func readXML(resource string, data []byte) (*element, error) {
 }
 
 var dmnNamespace = regexp.MustCompile(`^https?://www\.omg\.org/spec/DMN/\d{8}/(MODEL/?|dmn\.xsd)$`)
-
-// format2Encodings are the declared encodings that a program of data format 2 reads.
-var format2Encodings = []string{"", "UTF-8", "UTF8", "US-ASCII", "ASCII", "UTF-16", "ISO-8859-1", "LATIN1", "WINDOWS-1252", "CP1252"}

@@ -53,13 +53,6 @@ func startRoot(s *step.Step, root *record.ProcessInstance, event record.ProcessE
 	s.FollowUp(key, record.ActivateElement, root)
 }
 
-// StartByTimer starts an instance at a timer start event.
-//
-// Deprecated: Use [StartOnSchedule], which gives the instance its due date.
-func StartByTimer(s *step.Step, d *state.Definition, startEvent string) {
-	startByEvent(s, d, s.NextKey(), record.ProcessEvent{TargetElementID: startEvent}, 0)
-}
-
 // StartOnSchedule starts an instance at a timer start event that was due at a time, in ms since the epoch.
 func StartOnSchedule(s *step.Step, d *state.Definition, startEvent string, due int64) {
 	root := RootValue(d, s.NextKey(), 0)

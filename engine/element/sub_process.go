@@ -9,11 +9,6 @@ func (subProcess) activate(x *Execution) *Failure {
 	if failure := x.mapInputs(); failure != nil {
 		return failure
 	}
-	if len(x.Element.Boundary) > 0 && x.View.Format() < 2 { // the start event may be left to a program that does not subscribe there
-		if failure := x.subscribe(); failure != nil {
-			return failure
-		}
-	}
 	x.activated()
 	x.FollowUp(0, record.ActivateElement, x.inScope(x.Element.NoneStart, x.Key))
 	return nil

@@ -108,8 +108,8 @@ func (x *Execution) openTimer(o opening) {
 	}, o.schedule)
 }
 
-// subscribed reports whether an instance has a timer or a message subscription. In data format 1 a sub-process opens them
-// before its start event.
+// subscribed reports whether an instance has a timer or a message subscription. A sub-process that was activated in data format 1
+// has opened them before its start event.
 func subscribed(view *state.View, instance int64) (found bool) {
 	view.TimersOf(instance, func(*state.Timer) bool {
 		found = true

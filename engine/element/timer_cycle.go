@@ -10,9 +10,6 @@ import (
 	"github.com/payhub/payhub/engine/state"
 )
 
-// cycleFormat is the data format from which a timer can store its day of the month and its incident.
-const cycleFormat = 4
-
 // cycle is a repeating timer whose next firing is being scheduled.
 type cycle struct {
 	*step.Step
@@ -106,10 +103,7 @@ func scheduleOf(s *step.Step, timer *bpmn.Timer, scope feel.Scope) (bpmn.Schedul
 
 // CreateTimer creates a timer that is due as a schedule says.
 func CreateTimer(s *step.Step, timer record.Timer, schedule bpmn.Schedule) {
-	timer.DueDate, timer.Repetitions = schedule.Due, int32(schedule.Repetitions)
-	if s.View.Format() >= cycleFormat {
-		timer.Day = int32(schedule.Day)
-	}
+	timer.DueDate, timer.Repetitions, timer.Day = schedule.Due, int32(schedule.Repetitions), int32(schedule.Day)
 	s.Emit(s.NextKey(), record.TimerCreated, &timer)
 }
 
@@ -158,7 +152,7 @@ func (c *cycle) create(schedule bpmn.Schedule, failure *Failure) {
 	t.IncidentKey, schedule.Repetitions = 0, int(t.Repetitions)
 	if failure != nil {
 		endsAnyway := t.ElementInstanceKey >= 0 && triggersOnce(c.event)
-		if endsAnyway || c.View.Format() < cycleFormat {
+		if endsAnyway {
 			return
 		}
 		t.IncidentKey, schedule.Due = c.NextKey(), bpmn.Never

@@ -20,18 +20,12 @@ func (x *Execution) fixDistinct(task *record.UserTask) *Failure {
 	if task.Assignee != "" {
 		rule.Users = append(slices.Clip(rule.Users), task.Assignee)
 	}
-	var problem string
-	switch {
-	case x.View.Format() < record.ActorsFormat:
-		problem = fmt.Sprintf("that needs data format %d. Upgrade every node, then run 'payhub cluster raise-format'", record.ActorsFormat)
-	case len(rule.Users) == 0 && len(rule.UserGroups) == 0:
-		problem = "it has no assignee and no candidates, so no user could complete it"
-	default:
-		task.Distinct = rule
-		return nil
+	if len(rule.Users) == 0 && len(rule.UserGroups) == 0 {
+		return &Failure{Type: record.ErrorTypeExtractValue, Message: fmt.Sprintf("Expected to create a user task with the header '%s', "+
+			"but it has no assignee and no candidates, so no user could complete it.", record.DistinctHeader)}
 	}
-	return &Failure{Type: record.ErrorTypeExtractValue, Message: fmt.Sprintf(
-		"Expected to create a user task with the header '%s', but %s.", record.DistinctHeader, problem)}
+	task.Distinct = rule
+	return nil
 }
 
 // WhyNotDistinct returns why a user cannot have a task that needs a different user; "" if they can, and for any other task.

@@ -87,10 +87,3 @@ func shortOfCPU(c Creation) error {
 	return status.Errorf(codes.ResourceExhausted,
 		"partition %d receives more work than this node's CPUs can process; reduce the load, or add nodes", c.Partition)
 }
-
-// Admit is Admission.Enter for a creation without a tenant.
-//
-// Deprecated: Use Admission.Enter, which gives each tenant a fair share.
-func (s *Server) Admit(partition int32, most time.Duration, calls ...string) (done func(), err error) {
-	return s.Admission.Enter(Creation{Partition: partition, MaxJobWait: most, Calls: calls})
-}

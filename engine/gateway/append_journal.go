@@ -24,9 +24,6 @@ func (s *Server) AppendJournal(ctx context.Context, request *enginepb.AppendJour
 		return nil, err
 	}
 	key := request.GetProcessInstanceKey()
-	if dataFormat(s.router) < 2 {
-		return nil, status.Errorf(codes.NotFound, noJournal, key)
-	}
 	kind := record.JournalClient
 	if request.GetSignal() {
 		kind = record.JournalSignal
@@ -57,8 +54,8 @@ func parseEntry(name, variables string) (record.Document, error) {
 	return parseVariables(variables)
 }
 
-// createExtras reads the parts of a request that need data format 2. On format 1 they are validated and dropped.
-func (s *Server) createExtras(request *enginepb.CreateOnceRequest) (x record.CreateExtras, err error) {
+// createExtras reads the journal and the companions of a request.
+func createExtras(request *enginepb.CreateOnceRequest) (x record.CreateExtras, err error) {
 	if j := request.GetJournal(); j != nil {
 		if x.JournalVariables, err = parseEntry(j.GetName(), j.GetVariables()); err != nil {
 			return x, err
@@ -82,9 +79,6 @@ func (s *Server) createExtras(request *enginepb.CreateOnceRequest) (x record.Cre
 			TenantID: key.GetTenantId(), API: key.GetApi(), IdempotencyKey: key.GetKey(), BodyHash: c.GetBodyHash(),
 			BpmnProcessID: c.GetBpmnProcessId(), Variables: variables,
 		})
-	}
-	if dataFormat(s.router) < 2 {
-		return record.CreateExtras{}, nil
 	}
 	return x, nil
 }

@@ -25,7 +25,7 @@ func (s *Server) CompleteJob(ctx context.Context, request *gatewaypb.CompleteJob
 	return &gatewaypb.CompleteJobResponse{}, nil
 }
 
-// jobResult reads the result of a task listener or an ad-hoc sub-process. It is nil if it decides nothing, so that the command keeps data format 1.
+// jobResult reads the result of a task listener or an ad-hoc sub-process. It is nil if it decides nothing.
 func jobResult(r *gatewaypb.JobResult) (*record.JobResult, error) {
 	if r == nil {
 		return nil, nil

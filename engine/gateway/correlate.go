@@ -32,8 +32,6 @@ func (s *Server) Correlate(ctx context.Context, request *enginepb.CorrelateReque
 		return nil, status.Error(codes.InvalidArgument, "Correlate needs a message_id and a receipt with at least one variable")
 	case m.Memory < 0:
 		return nil, status.Errorf(codes.InvalidArgument, "memory is %d ms, expected 0 or more", m.Memory)
-	case dataFormat(s.router) < 2:
-		return nil, status.Error(codes.Unimplemented, "Correlate needs data format 2 (payhub cluster raise-format)")
 	}
 	answer, err := s.submit(ctx, s.router.PartitionForCorrelationKey(m.CorrelationKey), record.NewCommand(-1, record.MessageMemoryPublish, m))
 	if err != nil {

@@ -32,7 +32,7 @@ func (s *Server) createOnce(
 	if err := checkOnce(request.GetIdempotencyKey(), request.GetBodyHash()); err != nil {
 		return nil, err
 	}
-	extras, err := s.createExtras(request)
+	extras, err := createExtras(request)
 	if err != nil {
 		return nil, err
 	}

@@ -18,9 +18,6 @@ func (s *Server) CreateWithSteps(ctx context.Context, request *enginepb.CreateOn
 	if request.GetProcessDefinitionKey() > 0 {
 		return nil, status.Error(codes.InvalidArgument, "CreateWithSteps takes bpmn_process_id and version, and no process_definition_key")
 	}
-	if dataFormat(s.router) < 3 {
-		return nil, status.Error(codes.FailedPrecondition, "steps need data format 3: upgrade every node, then run 'payhub cluster raise-format'")
-	}
 	return s.createOnce(ctx, request, record.StepRules{
 		JobTypePrefix: steps.GetJobTypePrefix(), Settlement: steps.GetSettlementProcessId(), Forbidden: steps.GetForbiddenJobTypes(),
 	})

@@ -9,7 +9,7 @@ import (
 
 // Describe implements enginepb.EngineServer.
 func (s *Server) Describe(ctx context.Context, request *enginepb.DescribeRequest) (*enginepb.DescribeResponse, error) {
-	response := &enginepb.DescribeResponse{DataFormat: int32(dataFormat(s.router))}
+	response := &enginepb.DescribeResponse{DataFormat: int32(s.router.DataFormat())}
 	if len(request.GetBpmnProcessIds()) == 0 {
 		return response, nil
 	}
@@ -25,15 +25,4 @@ func (s *Server) Describe(ctx context.Context, request *enginepb.DescribeRequest
 		})
 	}
 	return response, nil
-}
-
-// dataFormat returns the format whose commands every node can decode. A router outside a cluster may state it.
-func dataFormat(router Router) int {
-	if r, ok := router.(*cluster.Router); ok {
-		return cluster.DataFormat(r)
-	}
-	if r, ok := router.(interface{ DataFormat() int }); ok {
-		return r.DataFormat()
-	}
-	return 1
 }

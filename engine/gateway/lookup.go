@@ -90,7 +90,7 @@ func (s *Server) lookupRequest(request *enginepb.LookupRequest) (int32, LookupRe
 		return partition, LookupRequest{TenantID: key.GetTenantId(), API: key.GetApi(), IdempotencyKey: key.GetKey()}, nil
 	case *enginepb.LookupRequest_FirstMessage:
 		name, key := by.FirstMessage.GetName(), by.FirstMessage.GetCorrelationKey()
-		if name == "" || dataFormat(s.router) < 2 {
+		if name == "" {
 			return 0, LookupRequest{}, status.Errorf(codes.NotFound, "no message '%s' has a receipt", name)
 		}
 		return s.router.PartitionForCorrelationKey(key), LookupRequest{MessageName: name, CorrelationKey: key}, nil

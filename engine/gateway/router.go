@@ -33,6 +33,8 @@ type Router interface {
 	// JobWait is how long new work of a partition has to wait until a worker has it, in the queue of commands and for a worker to have
 	// room, of the types that a stream calls urgent, as far as is known here; 0 when it need not.
 	JobWait(partition int32) time.Duration
+	// DataFormat is the data format that the cluster writes.
+	DataFormat() int
 	// Topology is what is known of the cluster now; no brokers while nothing is known.
 	Topology() Topology
 	// OpenJobStream registers a worker that new jobs are pushed to, on every partition.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"strings"
 
-	"github.com/payhub/payhub/engine/cluster"
 	"github.com/payhub/payhub/engine/record"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
@@ -17,13 +16,6 @@ func (s *Server) SubmitUserTask(ctx context.Context, key int64, intent record.In
 		return err
 	}
 	task.UserTaskKey, task.FormKey, task.TenantID = key, -1, record.DefaultTenant
-	r, ok := s.router.(*cluster.Router)
-	if !ok || cluster.DataFormat(r) < 3 {
-		task.UserGroups, task.UserID = nil, "" // not every node can decode them
-	}
-	if !ok || cluster.DataFormat(r) < record.ActorsFormat {
-		task.Actor = record.Actor{}
-	}
 	command := record.NewCommand(key, intent, &task)
 	_, err := s.submitKeyed(ctx, command, "Expected to "+strings.ToLower(command.IntentName())+" user task with key '%d', but no such user task was found")
 	return err

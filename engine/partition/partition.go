@@ -136,8 +136,6 @@ var (
 	// ErrOverloaded means that the partition gets commands faster than it decides them. The command
 	// was surely not accepted.
 	ErrOverloaded = errors.New("the partition is overloaded")
-	// ErrQueueFull is ErrOverloaded.
-	ErrQueueFull = ErrOverloaded
 	// ErrDiskFull means that the disk has too little room for new work. The command was surely not
 	// accepted.
 	ErrDiskFull = errors.New("the disk is full")

@@ -71,7 +71,7 @@ func TestAFullQueueIsRefusedByName(t *testing.T) {
 	testkit.Eventually(t, "the queue is full", func() bool { return w.Stats().Queued == 2 })
 	_, err := w.Submit(background, complete(1))
 	want := "the partition is overloaded: the command queue of partition 1 is full (2 commands wait); reduce the load"
-	if !errors.Is(err, ErrQueueFull) || err.Error() != want {
+	if !errors.Is(err, ErrOverloaded) || err.Error() != want {
 		t.Errorf("error %q, want %q", err, want)
 	}
 }

@@ -57,7 +57,7 @@ const HashRowKey = "\x00hash"
 // (docs/contributing/checklists.md).
 const batchVersion = 2
 
-// compressedVersion is version 2 with its content as an S2 block. It needs data format 2. The hash stays that of the uncompressed
+// compressedVersion is version 2 with its content as an S2 block. It came with data format 2. The hash stays that of the uncompressed
 // content, so the chain does not depend on the compressor.
 const compressedVersion = 3
 

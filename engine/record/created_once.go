@@ -9,10 +9,10 @@ const (
 	CreatedOnceExpire                 // command: forget the key, its retention is over
 	CreatedOnceExpired                // the key is forgotten
 	CreatedOnceExtended               // response only: CREATED, and the command's extras were applied
-	CreatedOnceKept                   // the key's expiry was postponed; needs data format 3
+	CreatedOnceKept                   // the key's expiry was postponed; came with data format 3
 )
 
-// The intents with which the home partition of a key moves its instance to a target partition. They need data format 5.
+// The intents with which the home partition of a key moves its instance to a target partition. They came with data format 5.
 const (
 	CreatedOnceMoving   Intent = CreatedOnceKept + 1 + iota // the home has chosen a target; as a response: repeat the command later
 	CreatedOnceStart                                        // command to the target: start the instance
@@ -55,7 +55,7 @@ type CreatedOnce struct {
 	Variables            Document `json:"variables"` // of the root scope: of the command, then at the end; while the instance runs they are its own
 
 	Extras CreateExtras `json:"-"` // of the command; never stored
-	Move   Move         `json:"-"` // needs data format 5
+	Move   Move         `json:"-"` // came with data format 5
 }
 
 // Move describes the move of a new instance from the home partition of its key to an added partition.

@@ -18,7 +18,7 @@ type Deployment struct {
 	DeploymentKey     int64                `json:"deploymentKey"`
 	TenantID          string               `json:"tenantId"`
 
-	// These need data format 2. In a distributed deployment they carry their resources.
+	// These came with data format 2. In a distributed deployment they carry their resources.
 	DecisionsMetadata            []Decision             `json:"decisionsMetadata"`
 	DecisionRequirementsMetadata []DecisionRequirements `json:"decisionRequirementsMetadata"`
 	FormMetadata                 []Form                 `json:"formMetadata"`

@@ -51,7 +51,7 @@ type Job struct {
 	ProcessInstanceKey       int64    `json:"processInstanceKey"`
 	TenantID                 string   `json:"tenantId"`
 	Tags                     []string `json:"tags"`
-	// Kind and ListenerEvent are empty for the job of an element. Other jobs need data format 2.
+	// Kind and ListenerEvent are empty for the job of an element. Other jobs came with data format 2.
 	Kind          string `json:"jobKind,omitempty"`
 	ListenerEvent string `json:"jobListenerEventType,omitempty"`
 	// Result is what the worker of a task listener decided; nil lets the transition continue unchanged.

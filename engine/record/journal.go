@@ -91,7 +91,7 @@ type JournalRules struct {
 	Watched          []string
 	Protected        []string
 	Constant         []string
-	Steps            StepRules // needs data format 3
+	Steps            StepRules // came with data format 3
 }
 
 // Fields passes the rules to a codec.
@@ -104,7 +104,7 @@ func (r *JournalRules) Fields(c *Codec) {
 	}
 }
 
-// CreateExtras are the parts of a create command that need data format 2.
+// CreateExtras are the parts of a create command that came with data format 2.
 type CreateExtras struct {
 	// JournalName, unless empty, opens a journal whose first entry has this name and JournalVariables.
 	JournalName      string

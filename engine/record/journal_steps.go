@@ -1,6 +1,6 @@
 package record
 
-// The kinds of entries that only a journal with steps has. They need data format 3.
+// The kinds of entries that only a journal with steps has. They came with data format 3.
 const (
 	// JournalStep is a delivery of a step job of type Name, with the job's key and input. Ref is 0 if no other delivery can have this
 	// entry. Otherwise the job's entry Ref got no report, and all further deliveries share this one.
@@ -16,7 +16,8 @@ const (
 	JournalSettling = "SETTLING"
 	// JournalSettled means that the settlement process ended.
 	JournalSettled = "SETTLED"
-	// JournalWithdrawn means that the job of the STEP entry Ref was cancelled while it awaited a client. It needs data format 7.
+	// JournalWithdrawn means that the job of the STEP entry Ref was cancelled while it awaited a client.
+	// It came with data format 7.
 	JournalWithdrawn = "WITHDRAWN"
 )
 

@@ -29,8 +29,8 @@ type MessageMemory struct {
 	Memory     int64    `json:"-"`
 	Variables  Document `json:"-"`
 
-	// Receipt needs data format 2. A message with one is delivered only to an instance that waits for it. Of the TAKEN events, the
-	// first has it. See CorrelateRequest in engine.proto for it and the fields that follow.
+	// Receipt came with data format 2. A message with one is delivered only to an instance that waits for it.
+	// Of the TAKEN events, the first has it. See CorrelateRequest in engine.proto for it and the fields that follow.
 	Receipt          Document `json:"variables,omitempty"`
 	Indexed          bool     `json:"-"`
 	JournalName      string   `json:"-"`

@@ -17,7 +17,7 @@ type ProcessEvent struct {
 	TargetElementID      string   `json:"targetElementId"`
 	Variables            Document `json:"variables"`
 	TenantID             string   `json:"tenantId"`
-	// Cascade is passed to the instance that a thrown signal starts. It needs data format 2.
+	// Cascade is passed to the instance that a thrown signal starts. It came with data format 2.
 	Cascade int32 `json:"-"`
 }
 

@@ -26,7 +26,7 @@ type ProcessInstanceCreation struct {
 	// RequestID is the call that waits for the instance to complete, 0 if none does.
 	RequestID uint64 `json:"-"`
 
-	// These need data format 2.
+	// These came with data format 2.
 	StartInstructions   []StartInstruction    `json:"startInstructions,omitempty"`
 	RuntimeInstructions []CreationInstruction `json:"runtimeInstructions,omitempty"`
 }

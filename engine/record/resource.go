@@ -8,7 +8,7 @@ const (
 
 var resourceIntents = []string{"CREATED", "DELETED"}
 
-// Resource is a deployed .rpa file, which service tasks can link. The record's key is the resource. It needs data format 2.
+// Resource is a deployed .rpa file, which service tasks can link. The record's key is the resource. It came with data format 2.
 type Resource struct {
 	ResourceID    string `json:"resourceId"`
 	Version       int32  `json:"version"`

@@ -21,9 +21,9 @@ type Timer struct {
 	DueDate              int64  `json:"dueDate"`     // ms since the epoch
 	Repetitions          int32  `json:"repetitions"` // left, this one included; -1 without end
 	TenantID             string `json:"tenantId"`
-	// Day is the day to which a monthly cycle returns after a month that lacks it; otherwise 0. It needs data format 4.
+	// Day is the day to which a monthly cycle returns after a month that lacks it; otherwise 0. It came with data format 4.
 	Day int32 `json:"-"`
-	// IncidentKey is the incident that suspends the cycle; otherwise 0. It needs data format 4.
+	// IncidentKey is the incident that suspends the cycle; otherwise 0. It came with data format 4.
 	IncidentKey int64 `json:"-"`
 }
 

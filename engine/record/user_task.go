@@ -68,7 +68,7 @@ func TaskMillis(date string) int64 {
 	return 0
 }
 
-// UserTask is a native user task. The record's key is the task. It needs data format 2.
+// UserTask is a native user task. The record's key is the task. It came with data format 2.
 type UserTask struct {
 	UserTaskKey              int64    `json:"userTaskKey"`
 	Assignee                 string   `json:"assignee"`
@@ -94,12 +94,12 @@ type UserTask struct {
 	TenantID                 string   `json:"tenantId"`
 
 	Request TaskRequest `json:"-"`
-	// UserGroups are the groups of Request.User. Events never have them. They need data format 3.
+	// UserGroups are the groups of Request.User. Events never have them. They came with data format 3.
 	UserGroups []string `json:"-"`
 	// UserID identifies a user whatever their name is: in a command the sender, and otherwise the assignee, if they assigned the task
-	// to themselves. It needs data format 3.
+	// to themselves. It came with data format 3.
 	UserID string `json:"-"`
-	// Actor is the signed-in user who completes the task. A program is none. Actor and Distinct need [ActorsFormat].
+	// Actor is the signed-in user who completes the task. A program is none. Actor and Distinct came with data format 8.
 	Actor    Actor    `json:"-"`
 	Distinct Distinct `json:"-"`
 }

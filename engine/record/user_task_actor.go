@@ -1,8 +1,5 @@
 package record
 
-// ActorsFormat is the first data format that has [Actor] and [Distinct].
-const ActorsFormat = 8
-
 // DistinctHeader is the header of the user tasks that need different users. Tasks with the same value form one group.
 const DistinctHeader = "distinct"
 

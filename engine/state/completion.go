@@ -20,7 +20,7 @@ func (c *Completion) fields(codec *record.Codec) {
 	c.By.Fields(codec)
 }
 
-// Actors are the users who have completed tasks of a process instance. They need [record.ActorsFormat].
+// Actors are the users who have completed tasks of a process instance.
 type Actors struct {
 	// Latest has an entry for each element whose latest completion was a user's.
 	Latest []Completion

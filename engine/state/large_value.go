@@ -8,7 +8,7 @@ import (
 	"github.com/payhub/payhub/engine/record"
 )
 
-// From data format 3, a large value has a row of its own, and its scope's row holds a reference to it. Reading or writing
+// A large value has a row of its own (data formats 1 and 2 stored it inline), and its scope's row holds a reference to it. Reading or writing
 // the other variables of the scope then does not copy it. The items of a large list can also be replaced one by one. They
 // wait in rows of their own until the whole list is next written, and every read sees them.
 
@@ -112,7 +112,7 @@ func ResolvedSize(stored record.Document) int {
 
 // storeLargeValues moves the large values of a scope's variables to rows of their own.
 func (t *Tables) storeLargeValues(scope int64, doc record.Document) record.Document {
-	if !hasLargeValue(doc) || t.Format() < 3 {
+	if !hasLargeValue(doc) {
 		return doc
 	}
 	var b record.Builder

@@ -6,12 +6,8 @@ import (
 	"github.com/payhub/payhub/engine/record"
 )
 
-const (
-	// messageCursorFormat is the data format from which cursors are stored.
-	messageCursorFormat = 5
-	// messageCursorStep is the fewest messages that a cursor moves by. A correlation key with fewer messages needs no row.
-	messageCursorStep = 4
-)
+// messageCursorStep is the fewest messages that a cursor moves by. A correlation key with fewer messages needs no row.
+const messageCursorStep = 4
 
 // messageCursor lets a search of a message buffer skip what a process has had. A message stays buffered for its whole TTL, so
 // without a cursor each search would read all earlier messages of its correlation key.
@@ -74,9 +70,6 @@ func (b messageBuffer) putCursor(processID string, from int64) {
 
 // advanceCursor moves the cursor of a process past the messages that it has had.
 func (b messageBuffer) advanceCursor(processID string) {
-	if b.view.Format() < messageCursorFormat {
-		return
-	}
 	from, passed := b.cursor(processID), 0
 	b.scan(from, func(key int64) bool {
 		if !b.view.MessageCorrelated(key, processID) {

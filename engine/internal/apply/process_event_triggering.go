@@ -42,9 +42,7 @@ func storeInputCollection(t *state.Tables, v *record.ProcessEvent) {
 		return true
 	})
 	t.PutElementInstance(body)
-	if t.Format() >= 3 {
-		use(t, v.ProcessInstanceKey, func(u *state.Usage) { u.LargestLoop = max(u.LargestLoop, body.Flows) })
-	}
+	use(t, v.ProcessInstanceKey, func(u *state.Usage) { u.LargestLoop = max(u.LargestLoop, body.Flows) })
 }
 
 func eventTarget(t *state.Tables, v *record.ProcessEvent) *bpmn.Element {

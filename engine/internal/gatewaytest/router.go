@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/engine/cluster"
+	"github.com/payhub/payhub/engine/dataformat"
 	"github.com/payhub/payhub/engine/record"
 )
 
@@ -149,6 +150,9 @@ func (f *Router) PartitionForKey(key int64) (int32, error) {
 func (f *Router) PartitionForCorrelationKey(key string) int32 {
 	return record.PartitionForCorrelationKey(key, 2)
 }
+
+// DataFormat implements gateway.Router.
+func (*Router) DataFormat() int { return dataformat.Known().Newest }
 
 // NextCreatePartition takes turns.
 func (f *Router) NextCreatePartition() int32 {

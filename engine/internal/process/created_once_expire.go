@@ -29,7 +29,7 @@ func createdOnceExpire(s *step.Step, command *record.Record) {
 func keptUntil(s *step.Step, once *record.CreatedOnce) int64 {
 	owner := once.ProcessInstanceKey
 	head := s.View.JournalHead(owner)
-	if head == nil || s.View.Format() < 3 {
+	if head == nil {
 		return once.Expiry
 	}
 	if j := step.JournalAt(s, owner); j.HasSteps() {

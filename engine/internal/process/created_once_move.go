@@ -33,7 +33,7 @@ func mayMove(s *step.Step, v *record.CreatedOnce) bool {
 	if target == 0 || v.Extras.Rules.Steps.JobTypePrefix == "" {
 		return false
 	}
-	if s.View.Format() < 5 || !isAdded(s, target) {
+	if !isAdded(s, target) {
 		return false
 	}
 	outbox := s.View.Posted(target)

@@ -21,9 +21,6 @@ func RejectWithoutSteps(s *step.Step, requestID uint64, command *record.Record) 
 }
 
 func whyNoSteps(view *state.View, v *record.CreatedOnce) string {
-	if view.Format() < 3 {
-		return "Steps need data format 3. Upgrade every node, then run 'payhub cluster raise-format'"
-	}
 	// A process that is not deployed is rejected as for any other creation.
 	definition := view.LatestDefinition(record.DefaultTenant, v.BpmnProcessID)
 	if v.Version > 0 {

@@ -80,15 +80,8 @@ func read(s *step.Step, v, created *record.Deployment) (processes []incoming, pr
 			continue
 		}
 		resource, err := s.View.Parser().Read(r.ResourceName, r.Resource)
-		if err == nil {
-			err = checkFormat3(s, r.ResourceName, resource.NeedsFormat3)
-		}
 		if err != nil {
 			problems = append(problems, err)
-			continue
-		}
-		if resource.NeedsFormat2 != "" && s.View.Format() < 2 {
-			problems = append(problems, needsFormat2(r.ResourceName, resource.NeedsFormat2))
 			continue
 		}
 		models = append(models, resource)

@@ -11,9 +11,6 @@ import (
 
 // readLinkable adds a resource that tasks can link to a deployment.
 func readLinkable(s *step.Step, d *record.Deployment, r record.DeploymentResource) error {
-	if s.View.Format() < 2 {
-		return needsFormat2(r.ResourceName, "an RPA resource")
-	}
 	id, tag, err := bpmn.ReadLinkable(r.ResourceName, r.Resource)
 	if err != nil {
 		return err

@@ -15,14 +15,8 @@ import (
 // readDecisions adds a DMN resource and its decisions to a deployment. A resource keeps its version if it is unchanged and still
 // has the latest version of each of its decisions.
 func readDecisions(s *step.Step, d *record.Deployment, r record.DeploymentResource) error {
-	if s.View.Format() < 2 {
-		return needsFormat2(r.ResourceName, "a DMN resource")
-	}
 	model, err := dmn.Parse(r.ResourceName, r.Resource, dmn.Options{})
 	if err != nil {
-		return err
-	}
-	if err := checkFormat3(s, r.ResourceName, model.NeedsFormat3); err != nil {
 		return err
 	}
 	if err := checkDecisionIDs(d, model, r.ResourceName); err != nil {
@@ -71,9 +65,6 @@ func checkDecisionIDs(d *record.Deployment, model *dmn.Model, resource string) e
 
 // readForm adds a form to a deployment.
 func readForm(s *step.Step, d *record.Deployment, r record.DeploymentResource) error {
-	if s.View.Format() < 2 {
-		return needsFormat2(r.ResourceName, "a form")
-	}
 	read, err := bpmn.ReadForm(r.ResourceName, r.Resource)
 	if err != nil {
 		return err

@@ -11,7 +11,7 @@ import (
 
 // whyForbidden applies a task's assignment to the user who sent a command; "" if the command may proceed. The engine checks it,
 // because the operations store may lag behind a reassignment.
-func whyForbidden(s *step.Step, command *record.Record, task *record.UserTask) string {
+func whyForbidden(command *record.Record, task *record.UserTask) string {
 	v, ok := command.Value.(*record.UserTask)
 	if !ok || v.Request.User == "" {
 		return ""
@@ -24,7 +24,6 @@ func whyForbidden(s *step.Step, command *record.Record, task *record.UserTask) s
 		if command.Intent != record.UserTaskClaim { // a lost claim is a conflict
 			return fmt.Sprintf("it is assigned to a user other than '%s'", user)
 		}
-	case len(task.CandidateGroups) > 0 && s.View.Format() < 3: // commands do not carry the user's groups yet
 	case !isCandidate(task, user, v.UserGroups):
 		return fmt.Sprintf("user '%s' is not one of its candidate users or in one of its candidate groups", user)
 	}
@@ -71,20 +70,4 @@ func isCandidate(task *record.UserTask, user string, groups []string) bool {
 // isNamed reports whether a user is among some users, or is a member of one of some groups.
 func isNamed(users, groups []string, user string, memberOf []string) bool {
 	return slices.Contains(users, user) || slices.ContainsFunc(groups, func(group string) bool { return slices.Contains(memberOf, group) })
-}
-
-// DropActor removes from a command what a data format before [record.ActorsFormat] cannot hold.
-func DropActor(command *record.Record) {
-	if v, ok := command.Value.(*record.UserTask); ok && v.Actor != (record.Actor{}) {
-		plain := *v
-		plain.Actor, command.Value = record.Actor{}, &plain
-	}
-}
-
-// DropUserGroups removes from a command what data format 2 cannot hold. A gateway may learn of format 3 before a partition does.
-func DropUserGroups(command *record.Record) {
-	if v, ok := command.Value.(*record.UserTask); ok && v.UserGroups != nil {
-		plain := *v
-		plain.UserGroups, command.Value = nil, &plain
-	}
 }

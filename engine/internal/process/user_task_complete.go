@@ -28,7 +28,7 @@ func openUserTask(s *step.Step, command *record.Record, key int64, verb string) 
 	case task == nil || !element.Waits(s, task.Task.ElementInstanceKey):
 		s.Reject(command, record.NotFound, noUserTask, verb, key)
 	default:
-		why := cmp.Or(whyForbiddenByDistinct(s, command, &task.Task), whyForbidden(s, command, &task.Task))
+		why := cmp.Or(whyForbiddenByDistinct(s, command, &task.Task), whyForbidden(command, &task.Task))
 		if why == "" {
 			return &task.Task
 		}
