@@ -66,7 +66,7 @@ func TestWhatALaneLeaves(t *testing.T) {
 		{"the first", &lane{id: "b", carried: true}, "b:0"},
 		{"a row of them has an end", &lane{id: "i", before: "a:7 b:0 c:0 d:0 e:0 f:0 g:0 h:0", carried: true}, "a:7 b:0 c:0 d:0 e:0 f:0 g:0 h:0"},
 	} {
-		if got := c.lane.legacy(); got != c.want {
+		if got := c.lane.handover(); got != c.want {
 			t.Errorf("%s: it leaves %q, expected %q", c.name, got, c.want)
 		}
 	}

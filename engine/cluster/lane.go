@@ -360,9 +360,9 @@ func (l *lane) unreadable(c *call, err error) error {
 	return nil
 }
 
-// legacy is what the next lane to the peer says that this one had got. One on which the peer was not heard
+// handover is what the next lane to the peer says that this one had got. One on which the peer was not heard
 // speaks for those before it, too.
-func (l *lane) legacy() string {
+func (l *lane) handover() string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	switch own := previous(l.id, l.got); {

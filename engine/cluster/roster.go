@@ -126,7 +126,7 @@ func (o *roster) lane(server string) (*lane, error) {
 	}
 	before := ""
 	if old := p.lane.Load(); old != nil {
-		before = old.legacy()
+		before = old.handover()
 	}
 	l := openLane(o.r, server, p.client, before, &p.receipts)
 	p.lane.Store(l)

@@ -166,8 +166,8 @@ func TestAddedPartitionKeepsTheFirstReleasesSemantics(t *testing.T) {
 	c.add()
 	c.must(1, -1, record.RoutingUpdate, &record.Routing{Partitions: 2})
 	view := state.NewView(c.member(2).store, state.NewDefinitions())
-	if !view.Definition(key).Legacy || view.Definition(current).Legacy {
-		t.Errorf("legacy: the old definition %t, the new one %t", view.Definition(key).Legacy, view.Definition(current).Legacy)
+	if !view.Definition(key).OfFirstRelease || view.Definition(current).OfFirstRelease {
+		t.Errorf("of the first release: the old definition %t, the new one %t", view.Definition(key).OfFirstRelease, view.Definition(current).OfFirstRelease)
 	}
 }
 

@@ -77,9 +77,9 @@ func (x *Execution) bound(id string) (found *state.Definition, missing string) {
 	case bpmn.BindingDeployment:
 		found = x.View.FindDefinition(x.Value.TenantID, id, func(p *record.Process) bool {
 			// An older release gave an unchanged process of the deployment no new version.
-			return p.DeploymentKey == deployment || x.Definition.Legacy && p.DeploymentKey < deployment
+			return p.DeploymentKey == deployment || x.Definition.OfFirstRelease && p.DeploymentKey < deployment
 		})
-		if found != nil || !x.Definition.Legacy {
+		if found != nil || !x.Definition.OfFirstRelease {
 			return found, fmt.Sprintf("Expected to call process with BPMN process id '%s' with binding type 'deployment', but no such process "+
 				"found in the deployment with key %d which contained the current process. To resolve this incident, migrate the process "+
 				"instance to a process definition that is deployed together with the intended process definition to call.", id, deployment)

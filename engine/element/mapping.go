@@ -131,7 +131,7 @@ func member(of feel.Value, name string) (value feel.Value) {
 	return value
 }
 
-// source evaluates the source of a mapping. A static source is a string, except that a legacy definition keeps
+// source evaluates the source of a mapping. A static source is a string, except that a definition of the first release keeps
 // the numbers that lose no character.
 func (m *mapper) source(mapping bpmn.Mapping, seen *mappingResult) (feel.Value, *Failure) {
 	switch source := mapping.Source; {
@@ -143,7 +143,7 @@ func (m *mapper) source(mapping bpmn.Mapping, seen *mappingResult) (feel.Value, 
 			failure = mappingFailure(failure, m.all, source)
 		}
 		return value, failure
-	case m.Definition.Legacy && (source.Static().Kind() == feel.KindString || string(source.Static().AppendJSON(nil)) == source.Text()):
+	case m.Definition.OfFirstRelease && (source.Static().Kind() == feel.KindString || string(source.Static().AppendJSON(nil)) == source.Text()):
 		return source.Static(), nil
 	}
 	return feel.String(mapping.Text), nil

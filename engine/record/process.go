@@ -20,8 +20,8 @@ type Process struct {
 	Resource             []byte `json:"resource"`
 	DeploymentKey        int64  `json:"deploymentKey"`
 	TenantID             string `json:"tenantId"`
-	// Legacy tells the applier that the first release stored the definition (see state.Definition). It is not in the log.
-	Legacy bool `json:"-"`
+	// OfFirstRelease tells the applier that the first release stored the definition (see state.Definition). It is not in the log.
+	OfFirstRelease bool `json:"-"`
 }
 
 // ValueType implements Value.

@@ -56,7 +56,7 @@ func TestEveryValueKeepsEveryFieldThroughTheCodec(t *testing.T) {
 			value := NewValue(valueType)
 			fill(t, reflect.ValueOf(value).Elem())
 			if p, ok := value.(*Process); ok {
-				p.Legacy = false // not in the log
+				p.OfFirstRelease = false // not in the log
 			}
 			in := Batch{Now: 5, FirstPosition: 7, Records: []Record{{Position: 7, SourcePosition: -1, Timestamp: 5, Key: Key(3, 9), Type: Event, ValueType: valueType, Intent: 0, Value: value}}}
 			out, err := DecodeBatch(in.Append(nil))

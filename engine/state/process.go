@@ -15,10 +15,10 @@ type Definition struct {
 	record.Process
 	Key   int64
 	Graph *bpmn.Process
-	// Legacy is set for a definition that the first release stored. That release read a static input such as "5" as a
+	// OfFirstRelease is set for a definition that the first release stored. That release read a static input such as "5" as a
 	// number and did not check deployment bindings, and the definition may rely on both.
-	Legacy  bool
-	headers []record.Document // per element, of its job
+	OfFirstRelease bool
+	headers        []record.Document // per element, of its job
 
 	// MentionsSecrets reports whether the model's text may have a reference to a secret.
 	MentionsSecrets bool
@@ -102,7 +102,7 @@ func (v *View) Definition(key int64) *Definition {
 	for _, graph := range resource.Processes {
 		if graph.ID == p.BpmnProcessID {
 			d := newDefinition(key, &p.Process, graph)
-			d.Legacy = !p.current
+			d.OfFirstRelease = !p.current
 			v.definitions.byKey[key] = d
 			if key >= v.fresh {
 				v.definitions.made = append(v.definitions.made, key)
@@ -140,7 +140,7 @@ func (v *View) KnowsDefinition(key int64) bool {
 // of their keys.
 func (v *View) Definitions(from int64, visit func(*record.Process) bool) {
 	eachFrom(v, tableProcess, from, func(p *processRow) bool {
-		p.Legacy = !p.current
+		p.OfFirstRelease = !p.current
 		return v.deleted(p.ProcessDefinitionKey) || visit(&p.Process)
 	})
 }
@@ -207,7 +207,7 @@ func (v *View) FindDefinition(tenant, id string, matches func(*record.Process) b
 // is there already: partitions that are new may get to know them in another order.
 func (t *Tables) InsertProcess(key int64, p *record.Process) {
 	latest := t.LatestDefinition(p.TenantID, p.BpmnProcessID)
-	t.overlay.insert(t.key(tableProcess).num(key), t.overlay.encode(&processRow{*p, !p.Legacy}))
+	t.overlay.insert(t.key(tableProcess).num(key), t.overlay.encode(&processRow{*p, !p.OfFirstRelease}))
 	delete(t.definitions.latest, processName{p.TenantID, p.BpmnProcessID})
 	value := rowKey(nil).num(key)
 	tenant := tenantKey(p.TenantID)

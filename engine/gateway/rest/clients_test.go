@@ -52,12 +52,12 @@ func TestNewRequestFieldsAreIgnoredOnlyIfThatChangesNothing(t *testing.T) {
 	}
 }
 
-func TestLegacyClientsKeepTheirResponses(t *testing.T) {
+func TestCamunda88ClientsKeepTheirResponses(t *testing.T) {
 	router := &gatewaytest.Router{Answer: func(_ context.Context, _ int32, command record.Record) (record.Record, error) {
 		return gatewaytest.Event(9, command.Intent, command.Value), nil
 	}}
 	handler := serve(t, router, &readings{})
-	for agent, legacy := range map[string]bool{
+	for agent, is88 := range map[string]bool{
 		"camunda-client-java/8.8.14": true, "node": true, "Mozilla/5.0": true, "curl/8.5.0": true, "": true,
 		"camunda-client-java/8.9.0": false, "python-httpx/0.29.0": false, "camunda-api/8.9": false,
 	} {
@@ -66,15 +66,15 @@ func TestLegacyClientsKeepTheirResponses(t *testing.T) {
 			handler.ServeHTTP(w, r)
 		})
 		instance := send(client, "GET /v2/process-instances/3", "")
-		if instance.Code != http.StatusOK || strings.Contains(instance.Body.String(), "null") == legacy {
+		if instance.Code != http.StatusOK || strings.Contains(instance.Body.String(), "null") == is88 {
 			t.Errorf("%q gets the instance %s", agent, instance.Body)
 		}
 		deletion := send(client, "POST /v2/resources/2251799813685249/deletion", "")
-		if deletion.Code != http.StatusOK || (deletion.Body.Len() == 0) != legacy {
+		if deletion.Code != http.StatusOK || (deletion.Body.Len() == 0) != is88 {
 			t.Errorf("%q gets the deletion %d %s", agent, deletion.Code, deletion.Body)
 		}
 		evaluation := send(client, "POST /v2/decision-definitions/evaluation", `{"decisionDefinitionId":"fee"}`)
-		if strings.Contains(evaluation.Body.String(), `"failedDecisionDefinitionId":""`) != legacy {
+		if strings.Contains(evaluation.Body.String(), `"failedDecisionDefinitionId":""`) != is88 {
 			t.Errorf("%q gets the evaluation %s", agent, evaluation.Body)
 		}
 	}

@@ -17,7 +17,7 @@ func (a *api) deleteResource(c *call) (any, error) {
 		return nil, err
 	}
 	_, err = a.Engine.DeleteResource(c.Context(), &gatewaypb.DeleteResourceRequest{ResourceKey: resource, OperationReference: body.OperationReference.reference()})
-	if c.fromLegacyClient() {
+	if c.fromCamunda88Client() {
 		return emptyOK{}, err
 	}
 	return deletedResource{resource}, err

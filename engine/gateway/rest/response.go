@@ -44,8 +44,8 @@ func (c *call) marshal(response any) ([]byte, error) {
 	var e encoder
 	e.standard = json.NewEncoder(&e.text)
 	e.standard.SetEscapeHTML(false)
-	if c.fromLegacyClient() {
-		e.plain(legacyResponse(response))
+	if c.fromCamunda88Client() {
+		e.plain(camunda88Response(response))
 	} else {
 		e.value(reflect.ValueOf(response))
 	}

@@ -18,11 +18,11 @@ import (
 
 // incoming is a process of a deployment, read and compared with what is there.
 type incoming struct {
-	metadata record.ProcessMetadata
-	graph    *bpmn.Process
-	resource []byte
-	starts   map[string]bpmn.Schedule
-	legacy   bool // see state.Definition
+	metadata       record.ProcessMetadata
+	graph          *bpmn.Process
+	resource       []byte
+	starts         map[string]bpmn.Schedule
+	ofFirstRelease bool // see state.Definition
 }
 
 // deploymentCreate brings resources in, all or none. A process whose resource is the same as its
@@ -196,7 +196,7 @@ func bring(s *step.Step, p *incoming, deployment int64) {
 	s.Emit(key, record.ProcessCreated, &record.Process{
 		BpmnProcessID: p.metadata.BpmnProcessID, Version: p.metadata.Version, VersionTag: p.graph.VersionTag,
 		ProcessDefinitionKey: key, ResourceName: p.metadata.ResourceName, Checksum: p.metadata.Checksum,
-		Resource: p.resource, DeploymentKey: deployment, TenantID: p.metadata.TenantID, Legacy: p.legacy,
+		Resource: p.resource, DeploymentKey: deployment, TenantID: p.metadata.TenantID, OfFirstRelease: p.ofFirstRelease,
 	})
 	if before != nil && before.Version > p.metadata.Version {
 		return // an older version that comes late, to a partition that is new

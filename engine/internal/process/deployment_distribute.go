@@ -48,7 +48,7 @@ func distributed(s *step.Step, v *record.Deployment, metadata *record.ProcessMet
 		}
 		for _, graph := range resource.Processes {
 			if graph.ID == metadata.BpmnProcessID {
-				return incoming{metadata: *metadata, graph: graph, resource: r.Resource, legacy: metadata.IsDuplicate}, nil
+				return incoming{metadata: *metadata, graph: graph, resource: r.Resource, ofFirstRelease: metadata.IsDuplicate}, nil
 			}
 		}
 	}

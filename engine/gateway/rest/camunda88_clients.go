@@ -7,14 +7,14 @@ import "regexp"
 // and the Java client 8.8 rejects a body after a deletion, while the Python client requires both. That sends only its HTTP library's name.
 var currentAgents = regexp.MustCompile(`^(python-httpx/|camunda-client-java/8\.(9|\d\d)\.|camunda-api/8\.9)`)
 
-// fromLegacyClient reports whether the caller gets the released form of responses, which is that of Camunda 8.8.
-func (c *call) fromLegacyClient() bool { return !currentAgents.MatchString(c.UserAgent()) }
+// fromCamunda88Client reports whether the caller gets the responses of Camunda 8.8.
+func (c *call) fromCamunda88Client() bool { return !currentAgents.MatchString(c.UserAgent()) }
 
-// emptyOK is a 200 without a body, which a legacy client expects after a deletion.
+// emptyOK is a 200 without a body, which a client of Camunda 8.8 expects after a deletion.
 type emptyOK struct{}
 
-// legacyResponse restores the one field that Camunda 8.8 leaves empty instead of absent.
-func legacyResponse(response any) any {
+// camunda88Response restores the one field that Camunda 8.8 leaves empty instead of absent.
+func camunda88Response(response any) any {
 	e, ok := response.(evaluated)
 	if !ok {
 		return response
