@@ -43,6 +43,7 @@ func (h *hub) approve(id string) {
 func TestOneOperatorCannotStartAPaymentFlow(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		h := start(t, newProvider(t), "--operations.fourEyes", "refund")
+		h.deployLocalTransfer()
 		const request = "POST /v2/process-instances"
 		body := `{"processDefinitionId":"local-transfer","variables":{"amount":{"amount":"900.00","currency":"USD"}}}`
 		instances := func() int {

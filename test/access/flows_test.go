@@ -13,6 +13,7 @@ import (
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
+	"github.com/payhub/payhub/internal/testkit/retiredflows"
 )
 
 // deploy deploys a model as a hub, and waits for the operations store.
@@ -21,6 +22,12 @@ func (h *hub) deploy(name, content string) {
 	_, err := h.dial(sdk.WithToken(h.idp.Token("hub"))).Deploy(h.t.Context(), sdk.Resource{Name: name, Content: []byte(content)})
 	h.must(err)
 	time.Sleep(2 * time.Second)
+}
+
+// deployLocalTransfer deploys a flow without legs, which pays whoever its variables name.
+func (h *hub) deployLocalTransfer() {
+	h.t.Helper()
+	h.deploy("local-transfer.bpmn", string(retiredflows.BPMN(retiredflows.LocalTransfer)))
 }
 
 // caller is a process that calls another.
@@ -36,11 +43,11 @@ xmlns:zeebe="http://camunda.org/schema/zeebe/1.0" id="d" targetNamespace="t">
 func TestWorkerCannotStartAWrapperOfAPaymentFlow(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		h := startReviewed(t)
-		h.deploy("a.bpmn", caller("wrapper", "local-transfer", ""))
+		h.deploy("a.bpmn", caller("wrapper", contract.PaymentBetweenAccounts, ""))
 		h.deploy("b.bpmn", caller("outer", "wrapper", ""))
 		h.deploy("c.bpmn", caller("dynamic", "=flow", ""))
 		h.deploy("d.bpmn", caller("by-message", "wrapper", `<messageEventDefinition messageRef="m"/>`))
-		h.deploy("e.bpmn", caller("by-signal", "local-transfer", `<signalEventDefinition signalRef="g"/>`))
+		h.deploy("e.bpmn", caller("by-signal", contract.PaymentBetweenAccounts, `<signalEventDefinition signalRef="g"/>`))
 		h.deploy("f.bpmn", strings.NewReplacer("letter", "own-hold", "=kind", contract.JobHold).Replace(model))
 		key := h.as("viewer", "GET /api/v1/definitions?processDefinitionId=wrapper", "").values("processDefinitionKey")[0]
 		for body, path := range map[string]string{

@@ -139,7 +139,7 @@ func TestOnlyTheHubStartsAProcessThatCanPay(t *testing.T) {
 		start := func(process string) response {
 			return h.as("worker", "POST /v2/process-instances", `{"processDefinitionId":"`+process+`"}`)
 		}
-		for _, process := range []string{"local-transfer", "request-to-pay", "refund", "batch", "one-job", "own-refund"} {
+		for _, process := range []string{"payment-between-accounts", "request-to-pay", "refund", "batch", "one-job", "own-refund"} {
 			h.want(http.StatusForbidden, start(process))
 		}
 		h.want(http.StatusOK, start("mail"))

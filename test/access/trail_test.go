@@ -60,7 +60,7 @@ func TestAuditStreamHasWhoDidWhat(t *testing.T) {
 			"POST /api/v1/actions/"+refund.field("action", "id")+"/approve", `{"reason":"test"}`))
 		h.want(http.StatusOK, user("ada@bank.example", "operator", "GET /api/v1/transfers.csv", ""))
 		h.want(http.StatusOK, h.as("worker", "POST /v2/process-instances",
-			`{"processDefinitionId":"local-transfer","variables":{"tenantId":"greenbank"}}`))
+			`{"processDefinitionId":"payment-between-accounts","variables":{"tenantId":"greenbank"}}`))
 		key := h.apikey("create", "remote", "--role", "hub")
 		_, err := h.dial(sdk.WithToken(key)).Deploy(t.Context(), sdk.Resource{Name: "letter.bpmn", Content: []byte(model)})
 		h.must(err)
@@ -68,7 +68,7 @@ func TestAuditStreamHasWhoDidWhat(t *testing.T) {
 		h.wantExported(dir,
 			`by\\":\\"ada@bank.example`, `by\\":\\"4000123456`, `"who":"4000123456"`,
 			`"who":"ada@bank.example","via":"token","what":"GET /api/v1/transfers.csv"`,
-			`"who":"worker","via":"token","what":"[^"]*CreateProcessInstance local-transfer"`,
+			`"who":"worker","via":"token","what":"[^"]*CreateProcessInstance payment-between-accounts"`,
 			`"who":"key:remote","via":"key","what":"[^"]*DeployResource"`,
 			`"what":"API key `+key[:12]+` of remote added"`, `"what":"API key `+key[:12]+` of remote revoked"`)
 		if strings.Contains(h.exported(dir), key[13:]) {
@@ -114,6 +114,7 @@ func TestDisablingAnExporterIsApprovedAndIsItsLastRecord(t *testing.T) {
 func TestWorkerCannotStartAPaymentPastTheHooks(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		h := startReviewed(t)
+		h.deployLocalTransfer()
 		var definitions []string
 		testkit.Eventually(t, "the flow is listed", func() bool {
 			definitions = h.as("viewer", "POST /v2/process-definitions/search",

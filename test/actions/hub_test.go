@@ -19,6 +19,7 @@ import (
 	"github.com/payhub/payhub/internal/sim/darajasim"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
+	"github.com/payhub/payhub/internal/testkit/retiredflows"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
@@ -123,7 +124,7 @@ func startHub(t *testing.T, cases []actionCase, fourEyes string) *hub {
 		security + "oidc.issuer", h.idp.Issuer, security + "oidc.audience", authtest.Audience,
 	}
 	if cases[0].hub == hubWithoutLegs {
-		h.flags = append(h.flags, "--hub.defaultFlows", "released")
+		h.flags = append(dev.BindRetiredFlows(t, h.flags...), "--flows", retiredflows.Folder(t))
 	}
 	time.Sleep(9 * time.Hour) // A payment near midnight may be on the statement of either day.
 	h.start("")

@@ -65,7 +65,8 @@ func TestAFullDisk(t *testing.T) {
 			t.Errorf("after the refusal the payment is there: %d %s", shown.Status, shown.Body)
 		}
 	}
-	_, err := g.CreateProcessInstance(t.Context(), &gatewaypb.CreateProcessInstanceRequest{BpmnProcessId: "local-transfer", Version: -1})
+	instance := &gatewaypb.CreateProcessInstanceRequest{BpmnProcessId: "payment-between-accounts", Version: -1}
+	_, err := g.CreateProcessInstance(t.Context(), instance)
 	expectStatus(t, "an instance on a full disk", err, codes.ResourceExhausted, "full", "MiB are free", "make room")
 	if shown := p.Show(paid); shown.TransferState != "COMMITTED" {
 		t.Errorf("what was paid shows as %+v", shown)

@@ -118,7 +118,8 @@ func (s stage) zeebeClients(t *testing.T) {
 	must(t, err)
 	jars, err := maven.Jars(t.Context(), "zeebe-client", bytes.ReplaceAll(javaPOM, []byte("${client.version}"), []byte("8.8.21")))
 	must(t, err)
-	const calls = `{"call":"topology","args":{}}` + "\n" + `{"call":"create","args":{"processId":"local-transfer","variables":{}}}` + "\n"
+	const calls = `{"call":"topology","args":{}}` + "\n" +
+		`{"call":"create","args":{"processId":"payment-between-accounts","variables":{}}}` + "\n"
 	for name, driver := range map[string][]string{
 		"Go":   {goDriver, s.grpc},
 		"Java": {"java", "-XX:TieredStopAtLevel=1", "-cp", filepath.Join(jars, "*"), "../clients/java/Driver.java", s.grpc},

@@ -71,7 +71,7 @@ func TestALostConfirmationIsQueried(t *testing.T) {
 
 // The switch rejects a timestamp in its future, and accepts the same message a moment later.
 func TestAClockAheadOfTheSwitch(t *testing.T) {
-	for name, copied := range map[string]bool{"the built-in flow": false, "a copy of the released flow": true} {
+	for name, copied := range map[string]bool{"the last release's flow": false, "a copy of the released flow": true} {
 		hubtest.Run(t, name, func(t *testing.T) {
 			s := newSchemeWithoutLegs(t, nil)
 			if copied {

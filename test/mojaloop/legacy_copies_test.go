@@ -11,6 +11,7 @@ import (
 	"github.com/payhub/payhub/internal/sim/simhub"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
+	"github.com/payhub/payhub/internal/testkit/retiredflows"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
@@ -18,7 +19,7 @@ import (
 func TestADeployedCopyKeepsTheReleasedFlows(t *testing.T) {
 	testkit.Integration(t)
 	const released = "mojaloop-incoming-transfer:1 mojaloop-party:1 mojaloop-party-lookup:1 mojaloop-quote:1 mojaloop-transfer:1"
-	for _, processID := range []string{flows.MojaloopTransfer, flows.MojaloopIncomingTransfer} {
+	for _, processID := range []string{retiredflows.MojaloopTransfer, retiredflows.MojaloopIncomingTransfer} {
 		hubtest.Run(t, processID, func(t *testing.T) {
 			s := newScheme(t, nil, nil)
 			flow, _ := flows.Find(processID)
@@ -39,14 +40,14 @@ func TestADeployedCopyKeepsConversionsInTheReleasedFlow(t *testing.T) {
 	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		s := newConvertingScheme(t, nil, nil)
-		flow, _ := flows.Find(flows.MojaloopExchangeRate)
+		flow, _ := flows.Find(retiredflows.MojaloopExchangeRate)
 		changed := strings.Replace(string(flow.BPMN()), "</bpmn:process>", "<!-- changed --></bpmn:process>", 1)
 		if _, err := s.client(t).Deploy(t.Context(), sdk.Resource{Name: "copy.bpmn", Content: []byte(changed)}); err != nil {
 			t.Fatal(err)
 		}
 		time.Sleep(2 * time.Second) // the hub reads the deployed versions once a second
 		expectEnd(t, s, consent(t, s, s.Begin("one", conversionBody("125"))), "COMMITTED")
-		s.awaitEnded(t, flows.MojaloopExchangeRate)
+		s.awaitEnded(t, retiredflows.MojaloopExchangeRate)
 
 		s.run(t, "rail pause mojaloop --tenant greenbank --reason test --watch")
 		expectEnd(t, s, consent(t, s, s.Begin("paused", conversionBody("125"))), "ABORTED ExtGenericServerError")

@@ -76,7 +76,8 @@ func TestACopyOfTheFlowWithoutLegsPaysNoOtherDFSP(t *testing.T) {
 		t.Fatal(err)
 	}
 	hubtest.Test(t, func(t *testing.T) {
-		s := newScheme(t, nil, map[string]any{"flows": map[string]string{"payment-transfer": "own-transfer"}}, "--hub.defaultFlows", "released")
+		s := newSwitch(t, nil, map[string]any{"flows": map[string]string{"payment-transfer": "own-transfer"}})
+		s.Process = dev.StartWithoutLegs(t, "", s.flags...)
 		renamed := strings.ReplaceAll(string(model), `"mojaloop-transfer"`, `"own-transfer"`)
 		if _, err := s.client(t).Deploy(t.Context(), sdk.Resource{Name: "own.bpmn", Content: []byte(renamed)}); err != nil {
 			t.Fatal(err)

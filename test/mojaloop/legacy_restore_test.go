@@ -9,24 +9,20 @@ import (
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
+	"github.com/payhub/payhub/internal/testkit/retiredflows"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
 // pausingTransfer is mojaloop-transfer with ten seconds between the hold and the transfer.
 func pausingTransfer(t *testing.T) (file string) {
-	model, err := os.ReadFile("../../flows/mojaloop/transfer.bpmn")
-	if err != nil {
-		t.Fatal(err)
-	}
 	paused := strings.NewReplacer(
 		`sourceRef="held" targetRef="prepare_transfer"`, `sourceRef="held" targetRef="pause"`,
 		`</bpmn:process>`, `<bpmn:sequenceFlow id="paused" sourceRef="pause" targetRef="prepare_transfer"/>
 <bpmn:intermediateCatchEvent id="pause"><bpmn:timerEventDefinition><bpmn:timeDuration>PT10S</bpmn:timeDuration>
 </bpmn:timerEventDefinition></bpmn:intermediateCatchEvent></bpmn:process>`,
-	).Replace(string(model))
-	file = filepath.Join(t.TempDir(), flows.MojaloopTransfer+".bpmn")
+	).Replace(string(retiredflows.BPMN(retiredflows.MojaloopTransfer)))
+	file = filepath.Join(t.TempDir(), retiredflows.MojaloopTransfer+".bpmn")
 	if err := os.WriteFile(file, []byte(paused), 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -55,7 +51,7 @@ func TestATransferWithoutLegsWaitsForTheRecovery(t *testing.T) {
 
 		old := s.Data
 		run("backup", "restore", "--from", store, "--backup", "7", "--data", data, "--old-data", old)
-		s.Process = dev.StartWithoutLegs(t, data, s.flags...)
+		s.Process = dev.Start(t, data, dev.BindRetiredFlows(t, s.flags...)...)
 		time.Sleep(12 * time.Second)
 		if n := len(s.hub.Transfers()); n > 0 {
 			t.Fatalf("the switch has %d transfers before the recovery", n)

@@ -9,11 +9,11 @@ import (
 
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/sim/simhub"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
+	"github.com/payhub/payhub/internal/testkit/retiredflows"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
@@ -138,7 +138,7 @@ func (s *scheme) expectExceptions(t *testing.T, want int) {
 func (s *scheme) expectOnlyLegs(t *testing.T) {
 	t.Helper()
 	s.awaitEnded(t, "payment-payout")
-	for _, flow := range []string{flows.MojaloopTransfer, flows.MojaloopIncomingTransfer} {
+	for _, flow := range []string{retiredflows.MojaloopTransfer, retiredflows.MojaloopIncomingTransfer} {
 		filter := fmt.Sprintf(`{"filter":{"processDefinitionId":%q}}`, flow)
 		a := s.Ask(http.MethodPost, "/v2/process-instances/search", filter, "Content-Type: application/json")
 		if !strings.Contains(a.Body, `"items":[]`) {

@@ -45,6 +45,14 @@ type scheme struct {
 // the switch lists no provider.
 func newScheme(t *testing.T, settings, more map[string]any, flags ...string) *scheme {
 	t.Helper()
+	s := newSwitch(t, settings, more, flags...)
+	s.Process = dev.Start(t, "", s.flags...)
+	return s
+}
+
+// newSwitch is newScheme without payhub, whose flags it prepares.
+func newSwitch(t *testing.T, settings, more map[string]any, flags ...string) *scheme {
+	t.Helper()
 	folder := t.TempDir()
 	key := writeKey(t, folder, "switch")
 	for _, simulated := range []string{"pinkbank", "fxbank"} { // they sign with the hub's key
@@ -90,10 +98,7 @@ func newScheme(t *testing.T, settings, more map[string]any, flags ...string) *sc
 		t.Fatal(err)
 	}
 	flags = append(flags, "--hub.tenants", string(text), "--scheme-listen", address)
-	return &scheme{
-		Process: dev.Start(t, "", flags...), hub: hub, key: key, address: address, trusted: filepath.Join(folder, "trusted"),
-		flags: flags, front: front,
-	}
+	return &scheme{hub: hub, key: key, address: address, trusted: filepath.Join(folder, "trusted"), flags: flags, front: front}
 }
 
 // restart ends payhub with a signal and starts it again.

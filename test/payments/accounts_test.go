@@ -114,12 +114,8 @@ func TestBatchCommandsPayAFileOnce(t *testing.T) {
 }
 
 func TestDevRedeploysExportedFlowsOnSave(t *testing.T) {
-	testRedeployOnSave(t, "payment-between-accounts", "payment-checks.bpmn", "payhub.payment.reserve.json")
-	testRedeployOnSave(t, "local-transfer", "resolve-outcome.bpmn", "ams.hold.json")
-}
-
-func testRedeployOnSave(t *testing.T, flow, called, template string) {
-	hubtest.Run(t, flow, func(t *testing.T) {
+	const flow, called, template = "payment-between-accounts", "payment-checks.bpmn", "payhub.payment.reserve.json"
+	hubtest.Test(t, func(t *testing.T) {
 		dir := t.TempDir()
 		export := func() dev.Result { return dev.Run(t, nil, "flow", "export", flow, "--dir", dir) }
 		if r := export(); r.Code != 0 || !strings.Contains(r.Out, called) || !strings.Contains(r.Out, template) {

@@ -18,6 +18,11 @@ import (
 // startOnFineract starts a hub whose payer is at a simulated Fineract. intercept sees each booking first, and reports whether it
 // has responded.
 func startOnFineract(t *testing.T, intercept func(*fineractdouble.Server, http.ResponseWriter) bool, flags ...string) *dev.Process {
+	return dev.Start(t, "", append(flags, interceptFineract(t, intercept)...)...)
+}
+
+// interceptFineract starts only the Fineract of startOnFineract, and returns the flags of a hub that uses it.
+func interceptFineract(t *testing.T, intercept func(*fineractdouble.Server, http.ResponseWriter) bool) []string {
 	core := fineractdouble.New(fineractdouble.Options{Tenants: []string{dev.PayerBank}, User: "hub", Password: "hub"})
 	if err := core.OpenAccount(fineractdouble.Account{
 		Tenant: dev.PayerBank, ExternalID: "payer", Holder: "Ada", Opening: cash.Amount{Minor: 100_000, Currency: "USD"},
@@ -31,7 +36,7 @@ func startOnFineract(t *testing.T, intercept func(*fineractdouble.Server, http.R
 		}
 	}))
 	const tenants = "[{id: greenbank, accountSystem: {kind: fineract, url: %q, tenant: greenbank, user: hub, password: hub}}, bluebank]"
-	return dev.Start(t, "", append(flags, "--hub.tenants", fmt.Sprintf(tenants, server.URL+fineractdouble.Root))...)
+	return []string{"--hub.tenants", fmt.Sprintf(tenants, server.URL+fineractdouble.Root)}
 }
 
 func operate(t *testing.T, p *dev.Process, id, action, body string) {

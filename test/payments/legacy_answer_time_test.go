@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/engine/enginepb"
-	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
+	"github.com/payhub/payhub/internal/testkit/retiredflows"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
@@ -24,7 +24,8 @@ func testAPaymentSaysHowLongItWaitsForAnswers(t *testing.T) {
 	setFaults(t, p, dev.Fault{Kind: "stall", Target: "greenbank/lookup-party", Count: 1, Delay: "3s"})
 	engine := enginepb.NewEngineClient(p.Dial())
 	created, err := engine.CreateOnce(t.Context(), &enginepb.CreateOnceRequest{
-		TenantId: dev.PayerBank, Api: "test", IdempotencyKey: "impatient", BodyHash: []byte{1}, BpmnProcessId: flows.LocalTransfer, Version: -1,
+		TenantId: dev.PayerBank, Api: "test", IdempotencyKey: "impatient", BodyHash: []byte{1},
+		BpmnProcessId: retiredflows.LocalTransfer, Version: -1,
 		Variables: `{"transactionId":"impatient","tenantId":"greenbank","payeeTenantId":"bluebank","answerTime":"PT0.5S",` + strings.TrimPrefix(dev.TransferBody("1.00", "USD"), "{"),
 	})
 	if err != nil {

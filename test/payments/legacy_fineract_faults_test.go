@@ -22,7 +22,7 @@ func TestABookingThatKeepsFailingRaisesAnIncident(t *testing.T) {
 	} {
 		hubtest.Run(t, code, func(t *testing.T) {
 			var repaired atomic.Bool
-			p := startOnFineract(t, func(_ *fineractdouble.Server, w http.ResponseWriter) bool {
+			flags := interceptFineract(t, func(_ *fineractdouble.Server, w http.ResponseWriter) bool {
 				if repaired.Load() {
 					return false
 				}
@@ -30,7 +30,8 @@ func TestABookingThatKeepsFailingRaisesAnIncident(t *testing.T) {
 				_, _ = io.WriteString(w, `{"userMessageGlobalisationCode":"error.msg.platform","errors":[`+
 					`{"defaultUserMessage":"Not for Ada","userMessageGlobalisationCode":"`+code+`"}]}`)
 				return true
-			}, withoutLegs...)
+			})
+			p := dev.StartWithoutLegs(t, "", flags...)
 			incidents := func() string { return string(p.Ask(http.MethodGet, "/api/v1/incidents", "").Body) }
 			id := p.Begin("failing", dev.TransferBody("7.00", "USD"))
 			time.Sleep(time.Minute)

@@ -6,19 +6,29 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
+	"github.com/payhub/payhub/internal/testkit/retiredflows"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
-// withoutLegs are the flags of dev.StartWithoutLegs, for a helper that calls dev.Start.
-var withoutLegs = []string{"--hub.defaultFlows", "released"}
+// The tenant settings that bind the retired flows.
+const (
+	bindsLocalTransfer = "flows: {payment-transfer: local-transfer}"
+	bindsMojaloopFlows = "scheme: mojaloop, flows: {payment-transfer: mojaloop-transfer, incoming-transfer: mojaloop-incoming-transfer}"
+)
+
+// startFeeWithoutLegs starts a hub whose tenants bind retired flows, and whose greenbank charges a fee.
+func startFeeWithoutLegs(t *testing.T, binding string) hookHub {
+	h := startHooks(t, binding+", "+feeHook, binding)
+	h.DeployRetiredFlows()
+	return h
+}
 
 func TestACancelledPaymentThatIsBookedLateKeepsItsFee(t *testing.T) {
 	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
-		h := startHooks(t, feeHook, "", withoutLegs...)
+		h := startFeeWithoutLegs(t, bindsLocalTransfer)
 		setFaults(t, h.Process, dev.Fault{Kind: "error-5xx", Target: "greenbank/book", Share: 1})
 		id := h.Begin("late", dev.TransferBody("50.00", "USD"))
 		testkit.Eventually(t, "the payee is credited", func() bool { return h.AccountOf("bluebank").Balance == "50.00" })
@@ -34,7 +44,7 @@ func TestACancelledPaymentThatIsBookedLateKeepsItsFee(t *testing.T) {
 func TestAPaymentThatIsCancelledBeforeItsFeeIsCreditedIsReported(t *testing.T) {
 	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
-		h := startHooks(t, feeHook, "", withoutLegs...)
+		h := startFeeWithoutLegs(t, bindsLocalTransfer)
 		setFaults(t, h.Process, dev.Fault{Kind: "error-5xx", Target: "greenbank/credit", Share: 1})
 		id := h.Begin("no fee", dev.TransferBody("50.00", "USD"))
 		testkit.Eventually(t, "the payer is debited", func() bool { return h.AccountOf("greenbank").Balance == "949.25" })
@@ -53,13 +63,13 @@ func TestAPaymentThatIsCancelledBeforeItsFeeIsCreditedIsReported(t *testing.T) {
 	})
 }
 
-// A copy from before there were hooks has the id of the built-in flow.
+// A copy from before there were hooks has the id of the retired flow.
 func TestAFlowThatSkipsTheHooksMovesNoMoney(t *testing.T) {
 	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
-		h := startHooks(t, feeHook, "", withoutLegs...)
-		flow, _ := flows.Find(flows.LocalTransfer)
-		model := strings.NewReplacer("paymentHooks = null", "true", "paymentHooks != null", "false").Replace(string(flow.BPMN()))
+		h := startFeeWithoutLegs(t, bindsLocalTransfer)
+		skipHooks := strings.NewReplacer("paymentHooks = null", "true", "paymentHooks != null", "false")
+		model := skipHooks.Replace(string(retiredflows.BPMN(retiredflows.LocalTransfer)))
 		if _, err := h.client.Deploy(t.Context(), sdk.Resource{Name: "copy.bpmn", Content: []byte(model)}); err != nil {
 			t.Fatal(err)
 		}
@@ -73,9 +83,9 @@ func TestAFlowThatSkipsTheHooksMovesNoMoney(t *testing.T) {
 
 func TestAFlowWithoutLegsChargesTheFeeOfItsHook(t *testing.T) {
 	testkit.Integration(t)
-	for _, scheme := range []string{"local", "mojaloop"} {
+	for scheme, binding := range map[string]string{"local": bindsLocalTransfer, "mojaloop": bindsMojaloopFlows} {
 		hubtest.Run(t, scheme, func(t *testing.T) {
-			h := startHooks(t, "scheme: "+scheme+", "+feeHook, "scheme: "+scheme, withoutLegs...)
+			h := startFeeWithoutLegs(t, binding)
 			h.expectEnd(h.Begin("one", dev.TransferBody("50.00", "USD")), "COMMITTED")
 			h.expectBalances("949.25", "50.00", "0.75")
 		})

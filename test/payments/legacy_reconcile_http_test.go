@@ -20,7 +20,8 @@ func TestAReleasedFlowsFeeIsNoBreakAtAnHTTPAdapter(t *testing.T) {
 			}
 		}
 		books := hubtest.NewServer(t, bank.Handler(core, false))
-		h := startBound(t, fmt.Sprintf("accountSystem: {kind: http, url: %q}, %s", books.URL, feeHook), "", withoutLegs...)
+		h := startBound(t, fmt.Sprintf("accountSystem: {kind: http, url: %q}, %s, %s", books.URL, feeHook, bindsLocalTransfer), "")
+		h.DeployRetiredFlows()
 		expectListed(t, h.Process, h.Begin("fee", dev.TransferBody("50.00", "USD")), "COMMITTED")
 		if r := h.Reconcile(dev.PayerBank, ""); len(r.Breaks) > 0 || r.Result.Totals[0].BooksFees.Amount != "0.75" {
 			t.Errorf("the result is %+v with the breaks %+v", r.Result, r.Breaks)

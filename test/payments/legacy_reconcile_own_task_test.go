@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/engine/gatewaypb"
-	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
+	"github.com/payhub/payhub/internal/testkit/retiredflows"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
@@ -20,8 +20,7 @@ func TestAPayoutByAFlowsOwnTaskReconcilesAndItsCallbackIsNoException(t *testing.
 	hubtest.Test(t, func(t *testing.T) {
 		p := dev.StartWithoutLegs(t, "")
 		h := customHub{p, t, gatewaypb.NewGatewayClient(p.Dial())}
-		flow, _ := flows.Find(flows.LocalTransfer)
-		h.deploy(strings.Replace(string(flow.BPMN()), `type="ams.credit"`, `type="`+customJob+`"`, 1))
+		h.deploy(strings.Replace(string(retiredflows.BPMN(retiredflows.LocalTransfer)), `type="ams.credit"`, `type="`+customJob+`"`, 1))
 		id, job := h.pay("own")
 		h.complete(job, `{"result":{"outcome":"done","reference":"ACME-1"}}`)
 		expectListed(t, p, id, "COMMITTED")

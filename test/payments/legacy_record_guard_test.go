@@ -13,6 +13,7 @@ import (
 	"github.com/payhub/payhub/internal/sim/fineractdouble"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
+	"github.com/payhub/payhub/internal/testkit/retiredflows"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
@@ -85,7 +86,7 @@ func TestTheGuardRecoversAHoldWhoseNotesAreGone(t *testing.T) {
 func startWithoutJournal(t *testing.T, p *dev.Process, id string) {
 	t.Helper()
 	_, err := enginepb.NewEngineClient(p.Dial()).CreateOnce(t.Context(), &enginepb.CreateOnceRequest{
-		TenantId: dev.PayerBank, Api: "transfer", IdempotencyKey: id, BodyHash: []byte{1}, BpmnProcessId: flows.LocalTransfer,
+		TenantId: dev.PayerBank, Api: "transfer", IdempotencyKey: id, BodyHash: []byte{1}, BpmnProcessId: retiredflows.LocalTransfer,
 		Variables: fmt.Sprintf(`{"transactionId":%q,"tenantId":"greenbank","payeeTenantId":"bluebank","payer":{"partyIdType":"MSISDN","partyIdentifier":%q},`+
 			`"payee":{"partyIdType":"MSISDN","partyIdentifier":%q},"amount":{"amount":"10.00","currency":"USD"}}`, id, dev.Payer, dev.Payee),
 	})

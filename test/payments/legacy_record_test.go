@@ -14,6 +14,7 @@ import (
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
+	"github.com/payhub/payhub/internal/testkit/retiredflows"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
@@ -52,8 +53,7 @@ func (h customHub) insert(before string) {
 
 func (h customHub) insertTask(before, task string) {
 	h.t.Helper()
-	flow, _ := flows.Find(flows.LocalTransfer)
-	model := strings.ReplaceAll(string(flow.BPMN()), `targetRef="`+before+`"`, `targetRef="custom"`)
+	model := strings.ReplaceAll(string(retiredflows.BPMN(retiredflows.LocalTransfer)), `targetRef="`+before+`"`, `targetRef="custom"`)
 	model = strings.Replace(model, "</bpmn:process>", task+`
 <bpmn:boundaryEvent id="custom_error" attachedToRef="custom"><bpmn:errorEventDefinition/></bpmn:boundaryEvent>
 <bpmn:exclusiveGateway id="custom_ok" default="c3"/><bpmn:endEvent id="custom_end"/>

@@ -5,9 +5,9 @@ import (
 	"testing"
 
 	"github.com/payhub/payhub/engine/gatewaypb"
-	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
+	"github.com/payhub/payhub/internal/testkit/retiredflows"
 )
 
 // deployOneTask replaces local-transfer by a custom task, followed by the given elements.
@@ -16,7 +16,7 @@ func (h customHub) deployOneTask(then string) (definitionKey int64) {
 	model := fmt.Sprintf(`<definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL" xmlns:zeebe="http://camunda.org/schema/zeebe/1.0" targetNamespace="test">
 <process id=%q isExecutable="true"><startEvent id="start"/><sequenceFlow id="a" sourceRef="start" targetRef="custom"/>
 <serviceTask id="custom"><extensionElements><zeebe:taskDefinition type=%q/></extensionElements></serviceTask>
-<sequenceFlow id="b" sourceRef="custom" targetRef="next"/>%s</process></definitions>`, flows.LocalTransfer, customJob, then)
+<sequenceFlow id="b" sourceRef="custom" targetRef="next"/>%s</process></definitions>`, retiredflows.LocalTransfer, customJob, then)
 	deployed, err := h.gateway.DeployResource(h.t.Context(), &gatewaypb.DeployResourceRequest{Resources: []*gatewaypb.Resource{{Name: "own.bpmn", Content: []byte(model)}}})
 	h.must(err)
 	return deployed.Deployments[0].GetProcess().ProcessDefinitionKey
@@ -27,7 +27,8 @@ func TestCancellingAtAnUndeclaredTask(t *testing.T) {
 	const (
 		end      = `<endEvent id="next"/>`
 		hold     = `<serviceTask id="next"><extensionElements><zeebe:taskDefinition type="ams.hold"/></extensionElements></serviceTask>`
-		transfer = `<callActivity id="next"><extensionElements><zeebe:calledElement processId="` + flows.MojaloopTransfer + `"/></extensionElements></callActivity>`
+		transfer = `<callActivity id="next"><extensionElements><zeebe:calledElement processId="` + retiredflows.MojaloopTransfer +
+			`"/></extensionElements></callActivity>`
 	)
 	hubtest.Test(t, func(t *testing.T) {
 		h := startCustom(t, "hold_money")

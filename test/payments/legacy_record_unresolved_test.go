@@ -48,7 +48,7 @@ func TestAHoldIsKeptAfterAJobThatMayHavePaid(t *testing.T) {
 func TestADecisionCannotContradictConfirmedPostings(t *testing.T) {
 	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
-		hooks := startHooks(t, feeHook, "", withoutLegs...)
+		hooks := startFeeWithoutLegs(t, bindsLocalTransfer)
 		h := customHub{hooks.Process, t, gatewaypb.NewGatewayClient(hooks.Dial())}
 		h.insert("credit_fee")
 		id, job := h.pay("during the fee")

@@ -6,11 +6,11 @@ import (
 	"testing"
 
 	"github.com/payhub/payhub/adapters/ams"
-	"github.com/payhub/payhub/flows"
 	cash "github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/sim/fineractdouble"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
+	"github.com/payhub/payhub/internal/testkit/retiredflows"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
@@ -57,13 +57,12 @@ func TestAPayoutWithoutARecordedAccountIsNotRefunded(t *testing.T) {
 		h.complete(job, "")
 		h.AwaitEnd(funding)
 
-		builtIn, _ := flows.Find(flows.LocalTransfer)
-		h.deploy(strings.Replace(string(builtIn.BPMN()), `type="ams.credit"`, `type="`+customJob+`"`, 1))
+		h.deploy(strings.Replace(string(retiredflows.BPMN(retiredflows.LocalTransfer)), `type="ams.credit"`, `type="`+customJob+`"`, 1))
 		id, job := h.pay("payout")
 		h.complete(job, `{"result":{"outcome":"done"}}`)
 		expectListed(t, h.Process, id, "COMMITTED")
 
-		h.deploy(string(builtIn.BPMN()))
+		h.deploy(string(retiredflows.BPMN(retiredflows.LocalTransfer)))
 		if state := refund(t, h.Process, id, "back", "10.00"); state != "ABORTED" {
 			t.Errorf("the refund is %s: %s", state, h.Money())
 		}

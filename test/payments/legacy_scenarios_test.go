@@ -17,6 +17,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/testkit/flowstest"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
+	"github.com/payhub/payhub/internal/testkit/retiredflows"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
@@ -120,9 +121,12 @@ func (p *play) compare(t *testing.T, want recording, elements []string) {
 func (s *stage) deploy(t *testing.T) {
 	t.Helper()
 	request := &gatewaypb.DeployResourceRequest{}
-	for _, f := range flows.Catalogue() {
-		model := strings.NewReplacer(">PT30S<", ">PT3S<", `duration("PT30S")`, `duration("PT3S")`).Replace(string(f.BPMN()))
-		request.Resources = append(request.Resources, &gatewaypb.Resource{Name: f.File, Content: []byte(model)})
+	called, _ := flows.Find(flows.ResolveOutcome)
+	for name, content := range map[string][]byte{
+		called.File: called.BPMN(), "local-transfer.bpmn": retiredflows.BPMN(retiredflows.LocalTransfer),
+	} {
+		model := strings.NewReplacer(">PT30S<", ">PT3S<", `duration("PT30S")`, `duration("PT3S")`).Replace(string(content))
+		request.Resources = append(request.Resources, &gatewaypb.Resource{Name: name, Content: []byte(model)})
 	}
 	if _, err := s.gateway.DeployResource(t.Context(), request); err != nil {
 		t.Fatal(err)

@@ -14,9 +14,9 @@ import (
 
 	"github.com/payhub/payhub/engine/enginepb"
 	"github.com/payhub/payhub/engine/gatewaypb"
-	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/testkit/flowstest"
+	"github.com/payhub/payhub/internal/testkit/retiredflows"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
@@ -99,7 +99,7 @@ func (p *play) run(ctx context.Context) error {
 	// An instance with an idempotency key can be looked up after its end too.
 	created, err := p.engine.CreateOnce(ctx, &enginepb.CreateOnceRequest{
 		TenantId: dev.PayerBank, Api: "scenario", IdempotencyKey: p.id, BodyHash: []byte{1},
-		BpmnProcessId: flows.LocalTransfer, Version: -1, Variables: string(variables),
+		BpmnProcessId: retiredflows.LocalTransfer, Version: -1, Variables: string(variables),
 	})
 	if err != nil {
 		return err
@@ -263,7 +263,7 @@ func (s *stage) instances(t *testing.T, payments int) []instanceRow {
 		s.p.Ask(http.MethodGet, "/api/v1/instances?limit=1000", "").JSON(t, &list)
 		ended := 0
 		for _, i := range list.Items {
-			if i.ProcessID == flows.LocalTransfer && i.State == "COMPLETED" {
+			if i.ProcessID == retiredflows.LocalTransfer && i.State == "COMPLETED" {
 				ended++
 			}
 		}

@@ -4,22 +4,25 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"sync"
-	"syscall"
+	"net/http/httptest"
+	"sync/atomic"
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/internal/sim/chaos/books"
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/sim/amskit/bank"
 	"github.com/payhub/payhub/internal/testkit"
+	"github.com/payhub/payhub/internal/testkit/hubtest"
+	"github.com/payhub/payhub/internal/testkit/retiredflows"
 	"github.com/payhub/payhub/test/oracle"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
-// The same hub, flows and connectors on a real Zeebe: everything outside of the engine speaks its protocol alone. What payhub's own
-// calls add cannot be had there, and the hub says so: a repeated request starts its flow again, and a payment cannot be asked for.
-// The money is safe all the same: keys at the ledgers derive from the payment, so each payment moves its amount once at most, under
-// repeats and faults.
-func TestOnARealZeebe(t *testing.T) {
+// The role connectors needs only Zeebe's protocol. The keys of the ams.* jobs derive from the payment, so each payment moves its amount
+// once, although its flow is started three times and the account systems fail.
+func TestConnectorsOnARealZeebe(t *testing.T) {
 	testkit.Integration(t)
 	zeebe, err := oracle.Start(oracle.Program(dev.Root()))
 	if errors.Is(err, oracle.ErrAbsent) {
@@ -29,42 +32,24 @@ func TestOnARealZeebe(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer zeebe.Close()
-	p := dev.StartWithoutLegs(t, "", "--hub.gateway", zeebe.GRPC)
-	setFaults(t, p, occasionalFaults()...)
-
+	payer, payerURL := startFlakyBank(t, dev.Payer)
+	payee, payeeURL := startFlakyBank(t, dev.Payee)
+	const tenants = "[{id: greenbank, accountSystem: {kind: http, url: %q}}, {id: bluebank, accountSystem: {kind: http, url: %q}}]"
+	data := t.TempDir()
+	dev.StartCommand(t, data, "server", "--roles", "[connectors]", "--engine.data", data, "--hub.gateway", zeebe.GRPC,
+		"--hub.tenants", fmt.Sprintf(tenants, payerURL, payeeURL))
 	const payments, repeats = 40, 3
-	ids := make([]string, payments)
-	var sent sync.WaitGroup
-	// Each request that times out is repeated and starts another instance, so many callers would bury a Zeebe that is short of CPU.
-	callers := make(chan struct{}, 4)
-	for i := range ids {
-		sent.Go(func() {
-			callers <- struct{}{}
-			defer func() { <-callers }()
-			for range repeats {
-				a := postToZeebe(t, p, fmt.Sprintf("zeebe-%d", i))
-				if a.Status != http.StatusOK || a.Header.Get("Warning") == "" {
-					t.Errorf("payment %d: %d %s, with the warning %q", i, a.Status, a.Body, a.Header.Get("Warning"))
-					return
-				}
-				var created struct{ TransactionID string }
-				a.JSON(t, &created)
-				ids[i] = created.TransactionID
-			}
-		})
-	}
-	sent.Wait()
-	if a := p.Ask(http.MethodGet, "/channel/transfer/"+ids[0], "", "Platform-TenantId: "+dev.PayerBank); a.Status != http.StatusNotImplemented {
-		t.Errorf("a payment on a plain Zeebe is shown: %d %s", a.Status, a.Body)
-	}
-	want := money(payments * 125)
-	// Zeebe's timers and back-offs are helped on only while nothing happens: time must not run out for jobs that are slow.
-	before, since := p.Money(), time.Now()
+	startLocalTransfers(t, zeebe.GRPC, payments, repeats)
+
+	books := func() string { return flakyBooks(t, payer) + "; " + flakyBooks(t, payee) }
+	const want = "950.0000 of which 950.0000 available, 40 postings; 1050.0000 of which 1050.0000 available, 40 postings"
+	// Zeebe's clock is advanced only while nothing happens, so that slow jobs do not time out.
+	before, since := books(), time.Now()
 	for deadline := since.Add(4 * time.Minute); before != want; time.Sleep(100 * time.Millisecond) {
 		if time.Now().After(deadline) {
-			t.Fatalf("the ledgers have %s, expected %s", before, want)
+			t.Fatalf("the banks have %s, want %s", before, want)
 		}
-		if now := p.Money(); now != before {
+		if now := books(); now != before {
 			before, since = now, time.Now()
 		}
 		if time.Since(since) > time.Second {
@@ -74,34 +59,65 @@ func TestOnARealZeebe(t *testing.T) {
 			since = time.Now()
 		}
 	}
-	if p.End(syscall.SIGTERM) != 0 {
-		t.Fatal("payhub did not end in order")
-	}
-	payer, payee := ledgerFile(t, p, dev.PayerBank), ledgerFile(t, p, dev.PayeeBank)
-	books.AtRest("payer's", payer, t.Errorf, t.Errorf)
-	books.AtRest("payee's", payee, t.Errorf, t.Errorf)
-	debits, credits := books.Footprints(payer), books.Footprints(payee)
-	for _, id := range ids {
-		if !debits[id].Is("book", -125) || !credits[id].Is("credit", 125) {
-			t.Errorf("payment %s: the payer's ledger has %+v, the payee's %+v", id, debits[id], credits[id])
-		}
-	}
 }
 
-func occasionalFaults() []dev.Fault {
-	var faults []dev.Fault
-	for _, kind := range []string{"answer-lost-after-commit", "error-5xx", "duplicate-answer"} {
-		faults = append(faults, dev.Fault{Kind: kind, Target: "*/*", Share: 0.05})
+// startLocalTransfers deploys local-transfer, and starts each payment of 1.25 USD several times.
+func startLocalTransfers(t *testing.T, gateway string, payments, repeats int) {
+	client, err := hubtest.Dial(gateway)
+	if err != nil {
+		t.Fatal(err)
 	}
-	return faults
-}
-
-// postToZeebe repeats a transfer that times out: a JVM that has just started is slow.
-func postToZeebe(t *testing.T, p *dev.Process, id string) (a dev.Answer) {
-	t.Helper()
-	testkit.Eventually(t, "Zeebe responds in time", func() bool {
-		a = p.Insist(id, dev.TransferBody("1.25", "USD"))
-		return a.Status != http.StatusGatewayTimeout
+	defer client.Close()
+	called, _ := flows.Find(flows.ResolveOutcome)
+	testkit.Succeeds(t, "Zeebe accepts the flows", func() error { // a JVM that has just started is slow
+		_, err := client.Deploy(t.Context(), sdk.Resource{Name: called.File, Content: called.BPMN()},
+			sdk.Resource{Name: "local-transfer.bpmn", Content: retiredflows.BPMN(retiredflows.LocalTransfer)})
+		return err
 	})
-	return a
+	party := func(phone string) map[string]string {
+		return map[string]string{"partyIdType": "MSISDN", "partyIdentifier": phone}
+	}
+	for i := range payments * repeats {
+		variables := map[string]any{
+			"transactionId": fmt.Sprintf("6f2d0c1e-0000-5000-8000-%012d", i/repeats), "amount": contract.Amount{Value: "1.25", Currency: "USD"},
+			"tenantId": dev.PayerBank, "payeeTenantId": dev.PayeeBank, "payer": party(dev.Payer), "payee": party(dev.Payee),
+		}
+		testkit.Succeeds(t, "Zeebe starts the flow", func() error {
+			_, err := client.Create(t.Context(), retiredflows.LocalTransfer, variables)
+			return err
+		})
+	}
+}
+
+// startFlakyBank serves a bank with one account of 1,000 USD. Of 20 requests it fails one before it is executed, and one after.
+func startFlakyBank(t *testing.T, phone string) (_ *bank.Core, url string) {
+	core := bank.NewCore()
+	if _, err := core.Open("customer", bank.Account{Name: "holder", MSISDN: phone, Currency: "USD", Balance: "1000"}); err != nil {
+		t.Fatal(err)
+	}
+	handler := bank.Handler(core, false)
+	var requests atomic.Int64
+	return core, hubtest.NewServer(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		switch requests.Add(1) % 20 {
+		case 0:
+			w.WriteHeader(http.StatusInternalServerError)
+		case 10:
+			handler.ServeHTTP(httptest.NewRecorder(), r)
+			w.WriteHeader(http.StatusBadGateway)
+		default:
+			handler.ServeHTTP(w, r)
+		}
+	})).URL
+}
+
+func flakyBooks(t *testing.T, core *bank.Core) string {
+	account, err := core.Account("customer")
+	if err != nil {
+		t.Fatal(err)
+	}
+	statement, err := core.Statement("customer", 0, 1000)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return fmt.Sprintf("%s of which %s available, %d postings", account.Balance, account.Available, len(statement.Lines))
 }

@@ -40,14 +40,3 @@ func TestARefundIsNotChargedOrSplitAgain(t *testing.T) {
 		expectMoney(t, h.Process, "green 999.00 (held 0.00), blue 0.00")
 	})
 }
-
-func TestADeployedCopyOfTheReleasedFlowStaysTheDefault(t *testing.T) {
-	hubtest.Test(t, func(t *testing.T) {
-		h := startCustom(t, "credit_payee", "--hub.defaultFlows", "")
-		time.Sleep(2 * time.Second)
-		id, _ := h.pay("screened") // it waits for the job of the copy's own task
-		if got := h.Show(id); got.TransferState == "COMMITTED" {
-			t.Errorf("the payment has passed the copy's task: %+v", got)
-		}
-	})
-}

@@ -25,9 +25,12 @@ func expectOutput(t *testing.T, p *dev.Process, command string, parts ...string)
 }
 
 func TestStaffSeeAHooksFeeAndTheTotalDebited(t *testing.T) {
-	for name, flows := range map[string]string{"with legs": "", "released": "released"} {
+	for name, start := range map[string]func(*testing.T) hookHub{
+		"with legs":    func(t *testing.T) hookHub { return startHooks(t, feeHook, "") },
+		"without legs": func(t *testing.T) hookHub { return startFeeWithoutLegs(t, bindsLocalTransfer) },
+	} {
 		hubtest.Run(t, name, func(t *testing.T) {
-			h := startHooks(t, feeHook, "", "--hub.defaultFlows", flows)
+			h := start(t)
 			id := h.Begin("fee", dev.TransferBody("50.00", "USD"))
 			expectListed(t, h.Process, id, "COMMITTED")
 			expectOutput(t, h.Process, "transfer show "+id,

@@ -68,10 +68,10 @@ func TestAnExpiredPaymentIsReadAndRefundedWithinItsAmount(t *testing.T) {
 }
 
 func TestAKeyThatIsReusedAfterTheRetentionNamesANewPayment(t *testing.T) {
-	for name, flows := range map[string]string{"legs": "", "released": "released"} {
+	starts := map[string]func(testing.TB, string, ...string) *dev.Process{"with legs": dev.Start, "without legs": dev.StartWithoutLegs}
+	for name, start := range starts {
 		hubtest.Run(t, name, func(t *testing.T) {
-			flags := append([]string{"--hub.defaultFlows", flows}, shortRetention...)
-			p := dev.Start(t, "", flags...)
+			p := start(t, "", shortRetention...)
 			first := payWithLegs(t, p, "rent", "10.00")
 			outliveRetention(t, p, first)
 			second := payWithLegs(t, p, "rent", "20.00")
@@ -84,7 +84,7 @@ func TestAKeyThatIsReusedAfterTheRetentionNamesANewPayment(t *testing.T) {
 			}
 
 			// Without the store, new payments are accepted, and a retry still finds its payment.
-			p = p.Again(syscall.SIGTERM, append(flags, "--operations.store", "postgres://payhub@"+hubtest.FreeAddress(t)+"/payhub")...)
+			p = p.Again(syscall.SIGTERM, append(shortRetention, "--operations.store", "postgres://payhub@"+hubtest.FreeAddress(t)+"/payhub")...)
 			payWithLegs(t, p, "new", "1.00")
 			if retried := p.Begin("rent", dev.TransferBody("20.00", "USD")); retried != second {
 				t.Errorf("without the store, the retry names %s, want %s", retried, second)

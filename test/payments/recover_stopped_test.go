@@ -85,7 +85,7 @@ func TestPayrollsThatWereStoppedAfterTheBackupStayStopped(t *testing.T) {
 		late := sendBatch(t, p, "late", twos)
 		cancelAt(t, p, "batches/"+path.Base(early))
 		cancelAt(t, p, "batches/"+path.Base(late))
-		p.Ask(http.MethodPost, "/batchtransactions/"+path.Base(held)+"/reject", "", "Platform-TenantId: "+dev.PayerBank)
+		act(t, p, "batches/"+path.Base(held)+"/reject", `{"reason":"a duplicate"}`, "ada")
 		setFaults(t, p)
 		expectBatch(t, p, sendBatch(t, p, "paid", payroll(7, 8)), "COMPLETED")
 		time.Sleep(5 * time.Second)

@@ -115,7 +115,8 @@ func TestARestoreDuringAPayrollLosesNoRowAndNoRefund(t *testing.T) {
 func TestARecoveredPaymentKeepsItsFeeAndReleasedFlowsAreListed(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		d := &disaster{t: t, backups: t.TempDir()}
-		h := startHooks(t, feeHook, "flows: {payment-transfer: local-transfer}", "--backup.store", d.backups)
+		h := startHooks(t, feeHook, bindsLocalTransfer, "--backup.store", d.backups)
+		h.DeployRetiredFlows()
 		payWithLegs(t, h.Process, "before the backup", "5.00")
 		d.backUp(h.Process)
 		back := strings.NewReplacer(dev.Payer, dev.Payee, dev.Payee, dev.Payer).Replace(dev.TransferBody("1.00", "USD"))

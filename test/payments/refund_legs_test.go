@@ -101,6 +101,7 @@ func TestOneOfConcurrentRefundsOfLegsIsAccepted(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		// The refunding tenant's own flow has no money tasks.
 		p := dev.Start(t, "", "--hub.tenants", "[{id: greenbank}, {id: bluebank, flows: {payment-transfer: local-transfer}}]")
+		p.DeployRetiredFlows()
 		id := payWithLegs(t, p, "original", "10.00")
 		expectRefund(t, p, id, "too much", "10.01", "ABORTED")
 		states := make([]string, 6)

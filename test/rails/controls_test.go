@@ -201,6 +201,7 @@ func TestAFlowWithoutLegsCannotBypassTheLimits(t *testing.T) {
 	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		h := start(t, setup{tenant: ", payerLimits: [{period: day, count: 1}], flows: {payment-transfer: local-transfer}"})
+		h.DeployRetiredFlows()
 		if a := h.Post("p", dev.TransferBody("1", "USD")); a.Status != http.StatusServiceUnavailable || !strings.Contains(a.Body, "payerLimits") {
 			t.Errorf("the payment gives %d %s", a.Status, a.Body)
 		}

@@ -60,7 +60,8 @@ func TestTheGSMARoutesUseARail(t *testing.T) {
 func TestTheDoctorNamesTheRailThatReplacesAProvider(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		provider := hubtest.NewServer(t, http.NotFoundHandler())
-		h := start(t, setup{tenant: fmt.Sprintf(", gsma: {url: %q}", provider.URL)})
+		h := start(t, setup{tenant: fmt.Sprintf(", gsma: {url: %q}, flows: {gsma-transfer: mobile-gsma-transfer}", provider.URL)})
+		h.DeployRetiredFlows()
 		h.expectAt("/api/v1/doctor", "a rail of the kind gsma")
 	})
 }

@@ -112,9 +112,7 @@ func TestARetryHoldsARowThatEqualsAnother(t *testing.T) {
 		h.expectAt("/api/v1/batches/held", draft.BatchID, `"totalAmount":"10.00"`)
 		h.expectBooks("green-1 990.00")
 
-		var acted struct{ ActionID string }
-		h.Ask(http.MethodPost, "/batchtransactions/"+draft.BatchID+"/approve", "", asGreenbank).JSON(t, &acted)
-		h.approveAction(acted.ActionID, "DONE")
+		h.approveAction(h.approveBatch(draft.BatchID), "DONE")
 		h.expectAt("/batch/Summary/"+draft.BatchID, `"successful":1,`)
 		h.expectBooks("green-1 980.00")
 	})

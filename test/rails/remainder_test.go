@@ -125,18 +125,27 @@ func (h *hub) expectNoRetry(id, body, want string) {
 
 const firstRow = `{"rows":[{"row":1}]}`
 
+// approveBatch requests the approval of a held batch, once the operations store has it.
+func (h *hub) approveBatch(id string) (actionID string) {
+	h.t.Helper()
+	h.expectAt("/api/v1/batches/held", id)
+	var acted struct{ Action struct{ ID string } }
+	h.Ask(http.MethodPost, "/api/v1/batches/"+id+"/approve", `{"reason":"test"}`, asJSON).JSON(h.t, &acted)
+	return acted.Action.ID
+}
+
 // retryWithApprover has two operators retry the first row of a batch, and expects that the approver is shown the risk.
 func (h *hub) retryWithApprover(id string) {
 	h.t.Helper()
-	var draft, acted struct{ BatchID, ActionID string }
+	var draft struct{ BatchID string }
 	response := h.Ask(http.MethodPost, "/api/v1/batches/"+id+"/retry", firstRow, asJSON, "X-CorrelationID: "+h.nextID())
 	if err := json.Unmarshal([]byte(response.Body), &draft); err != nil || draft.BatchID == "" {
 		h.t.Fatalf("no draft: %s", response.Body)
 	}
 	h.expectAt("/api/v1/batches/"+draft.BatchID+"/preview", `"risk":"its provider has`, `"rowsAtRisk":1`)
-	h.Ask(http.MethodPost, "/batchtransactions/"+draft.BatchID+"/approve", "", asGreenbank).JSON(h.t, &acted)
-	expectText(h.t, h.run("action", "show", acted.ActionID), "1 of them may be paid twice")
-	h.approveAction(acted.ActionID, "DONE")
+	action := h.approveBatch(draft.BatchID)
+	expectText(h.t, h.run("action", "show", action), "1 of them may be paid twice")
+	h.approveAction(action, "DONE")
 	h.expectAt("/batch/Summary/"+draft.BatchID, `"successful":1,`)
 }
 

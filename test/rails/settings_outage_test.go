@@ -58,7 +58,7 @@ func startSeparateHub(t *testing.T, h *hub) (*dev.Process, *settingsOutage) {
 		gateway.Close()
 	})
 	return dev.StartCommand(t, data, "server", "--roles", "hub", "--engine.data", data, "--hub.gateway", listener.Addr().String(),
-		"--hub.tenants", "[greenbank, bluebank]", "--hub.defaultFlows", "legs", "--operations.store", "none"), outage
+		"--hub.tenants", "[greenbank, bluebank]", "--operations.store", "none"), outage
 }
 
 func TestANodeThatCannotReadTheSettingsStartsNoPayments(t *testing.T) {

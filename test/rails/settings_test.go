@@ -161,7 +161,7 @@ func TestASeparateHubFollowsTheSettings(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		h, data := startDev(t), t.TempDir()
 		other := dev.StartCommand(t, data, "server", "--roles", "hub", "--engine.data", data, "--hub.gateway", h.Addresses.GRPC,
-			"--hub.tenants", "[greenbank, bluebank]", "--hub.defaultFlows", "legs", "--operations.store", "none")
+			"--hub.tenants", "[greenbank, bluebank]", "--operations.store", "none")
 		expectTransfer(h, other, "COMMITTED")
 		h.run("config", "apply", settingsFile(t, tenantsWith(dailyLimit)))
 		expectTransfer(h, other, "ABORTED")

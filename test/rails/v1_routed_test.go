@@ -63,7 +63,7 @@ func TestV1PaysTheBeneficiariesOfAProgramme(t *testing.T) {
 		green.call("POST /batches", `{"payments":[`+row+`},`+second+`}]`+program, "Batch", &held, `"state":"HELD"`)
 		w.expectAt("/v1/batches/"+held.ID+"/result.csv", "1,USD,,NOT_STARTED", "2,USD,,NOT_STARTED")
 		green.problem("POST /batches/"+held.ID+"/retry", "", "the batch has not started")
-		w.Ask(http.MethodPost, "/batchtransactions/"+held.ID+"/approve-new-rows", `{"reason":"test"}`, asJSON, asGreenbank)
+		w.Ask(http.MethodPost, "/api/v1/batches/"+held.ID+"/approve-new-rows", `{"reason":"test"}`, asJSON)
 		w.expectAt("/v1/batches/"+held.ID+"/result.csv", "1,USD,,SKIPPED", "2,USD,,COMMITTED")
 	})
 }

@@ -183,7 +183,9 @@ func TestV1RequestsAndRefundsHaveOneID(t *testing.T) {
 
 func TestV1ServesAFlowWithoutLegsAndNeverPaysEarly(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		green, blue := v1Clients(start(t, setup{tenant: ", flows: {payment-transfer: local-transfer}"}))
+		h := start(t, setup{tenant: ", flows: {payment-transfer: local-transfer}"})
+		h.DeployRetiredFlows()
+		green, blue := v1Clients(h)
 		green.problem(createPayment, v1Order(greenParty, blueParty, "1", inSeconds("executeAt", 60)), "not_supported")
 		paid := green.payment(createPayment, v1Order(greenParty, blueParty, "10", `,"metadata":{"a":"b"}`), isCommitted, `"a":"b"`)
 		time.Sleep(time.Second)

@@ -1,7 +1,6 @@
 package rails
 
 import (
-	"net/http"
 	"strings"
 	"testing"
 	"time"
@@ -47,10 +46,9 @@ func TestAWageThatItsRailMayStillPayKeepsItsRisk(t *testing.T) {
 		first := h.sendWage()
 		h.decidePending(firstPayment(first), "rejected", "ABORTED")
 		h.adapter.respond(rejected, pending)
-		var second struct{ BatchID, ActionID string }
+		var second struct{ BatchID string }
 		h.post("/api/v1/batches/"+first+"/retry", "second", firstRow).JSON(h.t, &second)
-		h.Ask(http.MethodPost, "/batchtransactions/"+second.BatchID+"/approve", "", asGreenbank).JSON(h.t, &second)
-		h.approveAction(second.ActionID, "DONE")
+		h.approveAction(h.approveBatch(second.BatchID), "DONE")
 		h.expectAt("/batch/Summary/"+second.BatchID, `"failed":1,`)
 		h.adapter.respond(done, pending)
 		h.retryWithApprover(second.BatchID)

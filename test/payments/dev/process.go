@@ -29,7 +29,8 @@ type Process struct {
 	hub   *hubtest.Hub        // the hub in this process
 	log   buffer
 	ended <-chan struct{}
-	legs  bool // Start has started it
+
+	withoutLegs bool // StartWithoutLegs has started it
 }
 
 // Start runs payhub dev on a data folder until the test ends, and waits until it is ready; "" is a new folder. At the
@@ -43,17 +44,7 @@ func Start(t testing.TB, data string, args ...string) *Process {
 	default:
 		data = t.TempDir()
 	}
-	p := StartCommand(t, data, append([]string{"dev", "--data", data}, args...)...)
-	p.legs = true
-	return p
-}
-
-// StartWithoutLegs is Start for a test of the flows without legs, which become the tenants' defaults.
-func StartWithoutLegs(t testing.TB, data string, args ...string) *Process {
-	t.Helper()
-	p := Start(t, data, append([]string{"--hub.defaultFlows", "released"}, args...)...)
-	p.legs = false
-	return p
+	return StartCommand(t, data, append([]string{"dev", "--data", data}, args...)...)
 }
 
 // StartCommand does what Start does for another command line that names its data folder itself.
@@ -152,10 +143,12 @@ func (p *Process) endInProcess(signal os.Signal) int {
 func (p *Process) Again(signal os.Signal, args ...string) *Process {
 	p.t.Helper()
 	p.End(signal)
-	if p.legs {
-		return Start(p.t, p.Data, args...)
+	if p.withoutLegs {
+		args = BindRetiredFlows(p.t, args...)
 	}
-	return StartWithoutLegs(p.t, p.Data, args...)
+	next := Start(p.t, p.Data, args...)
+	next.withoutLegs = p.withoutLegs
+	return next
 }
 
 // Running tells whether the process has not ended.

@@ -40,7 +40,7 @@ func (o *overdue) door() string {
 // run starts the hub with greenbank's settings and a flow.
 func (o *overdue) run(settings string, flow []byte, flags ...string) {
 	o.t.Helper()
-	o.Process = dev.StartWithoutLegs(o.t, "", append(flags, "--hub.tenants",
+	o.Process = dev.Start(o.t, "", append(flags, "--hub.tenants",
 		"[{id: greenbank, defaultPayee: bluebank, "+settings+"}, bluebank]")...)
 	o.inside.Store(&url.URL{Scheme: "http", Host: o.Addresses.HTTP})
 	var err error

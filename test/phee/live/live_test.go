@@ -37,7 +37,7 @@ func corpus(t *testing.T) string {
 // start runs payhub dev with tenants whose payments take one of the published flows, deployed for both.
 func start(t *testing.T, flow string, files ...string) *dev.Process {
 	corpus(t)
-	p := dev.StartWithoutLegs(t, "", "--hub.tenants",
+	p := dev.Start(t, "", "--hub.tenants",
 		fmt.Sprintf("[{id: greenbank, flows: {payment-transfer: %q}, defaultPayee: bluebank}, bluebank]", flow))
 	deploy(t, p, files...)
 	return p
@@ -127,7 +127,7 @@ func testMojaloopFlowsThroughAScheme(t *testing.T) {
 		hub.RegisterParty("MSISDN", phone, "", bank)
 		tenants += fmt.Sprintf(`{id: %s, scheme: mojaloop, flows: {payment-transfer: "PayerFundTransfer-{dfspid}"}, mojaloop: {hub: %q}},`, bank, server.URL)
 	}
-	p := dev.StartWithoutLegs(t, "", "--hub.tenants", tenants+"]", "--scheme-listen", address)
+	p := dev.Start(t, "", "--hub.tenants", tenants+"]", "--scheme-listen", address)
 	deploy(t, p, "PayerFundTransfer-DFSPID.bpmn", "PayeePartyLookup-DFSPID.bpmn", "PayeeQuoteTransfer-DFSPID.bpmn")
 	check{"too-much", dev.TransferBody("5000.00", "USD"), "ABORTED", "PayerInsufficientBalance", before}.run(t, p)
 	check{"good", dev.TransferBody("10.50", "USD"), "COMMITTED", "", after}.run(t, p)

@@ -39,7 +39,7 @@ func startOnScheme(t *testing.T) (*dev.Process, *simhub.Hub) {
 		hub.RegisterParty("MSISDN", phone, "", bank)
 		tenants += fmt.Sprintf(`{id: %s, scheme: mojaloop, flows: {payment-transfer: "PayerFundTransfer-{dfspid}"}, mojaloop: {hub: %q}},`, bank, server.URL)
 	}
-	p := dev.StartWithoutLegs(t, "", "--hub.tenants", tenants+"]", "--scheme-listen", address)
+	p := dev.Start(t, "", "--hub.tenants", tenants+"]", "--scheme-listen", address)
 	deploy(t, p, "PayerFundTransfer-DFSPID.bpmn", "PayeePartyLookup-DFSPID.bpmn", "PayeeQuoteTransfer-DFSPID.bpmn")
 	return p, hub
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/sim/simhub"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
+	"github.com/payhub/payhub/internal/testkit/retiredflows"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
@@ -107,7 +108,7 @@ func testN9_SchemeInitiatedOnMojaloop(t *testing.T) {
 		path, process string
 	}{
 		{blue, "/quotes", flows.MojaloopQuote},
-		{blue, "/transfers", flows.MojaloopIncomingTransfer},
+		{blue, "/transfers", retiredflows.MojaloopIncomingTransfer},
 		{green, "/transactionRequests", flows.MojaloopRequest},
 	} {
 		c.at.eventually("both copies of "+c.path+" were taken", func() (string, bool) { return "", delivered(scheme, http.MethodPost, c.path) == 2 })

@@ -1,0 +1,90 @@
+package dev
+
+import (
+	"encoding/json"
+	"io/fs"
+	"maps"
+	"slices"
+	"testing"
+
+	"github.com/goccy/go-yaml"
+
+	"github.com/payhub/payhub/engine/gatewaypb"
+	"github.com/payhub/payhub/internal/testkit/retiredflows"
+)
+
+// defaultTenants are those of payhub dev.
+const defaultTenants = "[{id: greenbank, partialRefunds: true}, {id: bluebank, partialRefunds: true}]"
+
+// StartWithoutLegs is Start for a site that has deployed the retired flows, and binds them as BindRetiredFlows does.
+func StartWithoutLegs(t testing.TB, data string, args ...string) *Process {
+	t.Helper()
+	p := Start(t, data, BindRetiredFlows(t, args...)...)
+	p.withoutLegs = true
+	p.DeployRetiredFlows()
+	return p
+}
+
+// DeployRetiredFlows deploys the seven flows without legs. It does not use --flows, which would replace a test's changed copy at a restart.
+func (p *Process) DeployRetiredFlows() {
+	p.t.Helper()
+	names, _ := fs.Glob(retiredflows.Files(), "*.bpmn") // the pattern is valid
+	request := &gatewaypb.DeployResourceRequest{}
+	for _, name := range names {
+		content, _ := fs.ReadFile(retiredflows.Files(), name) // it is embedded
+		request.Resources = append(request.Resources, &gatewaypb.Resource{Name: name, Content: content})
+	}
+	conn := p.Dial()
+	defer conn.Close()
+	if _, err := gatewaypb.NewGatewayClient(conn).DeployResource(p.t.Context(), request); err != nil {
+		p.t.Fatal(err)
+	}
+}
+
+// BindRetiredFlows returns the flags of payhub dev with a --hub.tenants that binds the retired flows, for each purpose that a tenant
+// leaves unbound.
+func BindRetiredFlows(t testing.TB, args ...string) []string {
+	t.Helper()
+	if slices.Contains(args, "--config") {
+		t.Fatal("--hub.tenants would override the configuration file: bind the flows in the file")
+	}
+	args = slices.Clone(args)
+	if !slices.Contains(args, "--hub.tenants") {
+		args = append(args, "--hub.tenants", defaultTenants)
+	}
+	at := slices.Index(args, "--hub.tenants") + 1
+	var tenants []any
+	if err := yaml.Unmarshal([]byte(args[at]), &tenants); err != nil {
+		t.Fatal(err)
+	}
+	for i, entry := range tenants {
+		tenant, hasSettings := entry.(map[string]any)
+		if !hasSettings {
+			tenant = map[string]any{"id": entry}
+		}
+		tenant["flows"] = retiredBindings(tenant)
+		tenants[i] = tenant
+	}
+	text, err := json.Marshal(tenants)
+	if err != nil {
+		t.Fatal(err)
+	}
+	args[at] = string(text)
+	return args
+}
+
+func retiredBindings(tenant map[string]any) map[string]any {
+	bound := map[string]any{"payment-transfer": retiredflows.LocalTransfer}
+	if tenant["scheme"] == "mojaloop" {
+		bound = map[string]any{"payment-transfer": retiredflows.MojaloopTransfer, "incoming-transfer": retiredflows.MojaloopIncomingTransfer}
+	}
+	if tenant["gsma"] != nil {
+		bound["gsma-transfer"] = retiredflows.GSMATransfer
+	}
+	if tenant["mpesa"] != nil {
+		bound["collection"] = "mobile-{scheme}-collection"
+	}
+	own, _ := tenant["flows"].(map[string]any)
+	maps.Copy(bound, own)
+	return bound
+}
