@@ -8,15 +8,16 @@ import (
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
-// Earlier releases of the command sent their orders to /channel, whose hashes differ from those of /v1.
-func TestTransferCreateRepeatsTheOrderOfAnEarlierRelease(t *testing.T) {
+// The hashes of /channel differ from those of /v1, but both derive the same id from a key.
+func TestPaymentCreatePaysOnceForAKeyOfEitherAPI(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		p := dev.Start(t, "")
 		run := shell(t, p)
 		const pay = "transfer create --payer 27710101999 --payee 27713803912 --currency USD --watch "
-		const released = `{"payer":{"partyIdInfo":{"partyIdType":"MSISDN","partyIdentifier":"27710101999"}},` +
+		const atChannel = `{"payer":{"partyIdInfo":{"partyIdType":"MSISDN","partyIdentifier":"27710101999"}},` +
 			`"payee":{"partyIdInfo":{"partyIdType":"MSISDN","partyIdentifier":"27713803912"}},"amount":{"amount":"1.00","currency":"USD"}}`
-		run(pay+"--id old --amount 1.00", 0, p.Begin("old", released))
+		p.Begin("old", atChannel)
+		run(pay+"--id old --amount 1.00", 1, "HTTP 409")
 		run(pay+"--id old --amount 2.00", 1, "HTTP 409")
 
 		run(pay+"--id new --amount 4.00", 0, "COMMITTED")

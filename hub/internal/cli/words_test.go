@@ -77,10 +77,10 @@ func TestAnErrorNamesWhatWasTyped(t *testing.T) {
 	invalid := func(text string) string {
 		return `400 {"error":"` + text + `","cure":"see docs/reference/operations-api.md"}`
 	}
-	ofOrder := invalid("payer.partyIdInfo.partyIdentifier must be a phone number; amount.amount must be a decimal number")
+	ofOrder := invalid("from.id must be a phone number; amount must be a decimal number")
 	responses := map[string]string{
 		"/api/v1/instances": invalid(`operations store: invalid filter: a state is ACTIVE, not \"RUNNING\"`),
-		"/v1/payments":      invalid("amount is wrong"), "/channel/transfer": ofOrder, "/api/v1/transfers/nope/refund": lacking,
+		"/v1/payments":      ofOrder, "/api/v1/transfers/nope/refund": lacking,
 		"/api/v1/actions": invalid(`operations store: invalid page cursor: \"x\"`), "/batch/Summary/b": invalid("Platform-TenantId is unknown"),
 	}
 	for line, want := range map[string]string{

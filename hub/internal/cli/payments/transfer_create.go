@@ -53,10 +53,10 @@ func transferCreateCommand(a *kit.App) *cobra.Command {
 	f.StringVar(&o.id, "id", "", "idempotency key of the payment; generated if empty")
 	f.BoolVar(&o.watch, "watch", false, "follow the payment to its end and show its steps, and in dev both ledgers")
 	f.DurationVar(&o.wait, "wait", 30*time.Second, "longest time to follow it")
-	kit.SentAs(c, "payer", "from", "from.id", "payer.partyIdInfo.partyIdentifier")
-	kit.SentAs(c, "payee", "to", "to.id", "payee", "payee.partyIdInfo.partyIdentifier")
-	kit.SentAs(c, "payee-fsp", "to.institution", "payee.partyIdInfo.fspId")
-	kit.SentAs(c, "party-type", "from.type", "to.type", "payer.partyIdInfo.partyIdType", "payee.partyIdInfo.partyIdType")
+	kit.SentAs(c, "payer", "from", "from.id")
+	kit.SentAs(c, "payee", "to", "to.id")
+	kit.SentAs(c, "payee-fsp", "to.institution")
+	kit.SentAs(c, "party-type", "from.type", "to.type")
 	return c
 }
 
@@ -80,9 +80,6 @@ func createTransfer(ctx context.Context, a *kit.App, o transferOrder) error {
 
 // submitTransfer orders the payment at /v1, and returns its id.
 func submitTransfer(ctx context.Context, a *kit.App, o transferOrder) (string, error) {
-	if runsOnZeebe(ctx, a, o.tenant) {
-		return submitToChannel(ctx, a, o)
-	}
 	var created public.Payment
 	err := a.CallHTTP(ctx, "payment create", kit.HTTPCall{
 		Method: http.MethodPost, Path: "/v1/payments",
@@ -93,8 +90,5 @@ func submitTransfer(ctx context.Context, a *kit.App, o transferOrder) (string, e
 			Amount: o.amount, Currency: o.currency,
 		},
 	}, &created)
-	if err != nil {
-		return resubmitToChannel(ctx, a, o, err)
-	}
-	return created.ID, nil
+	return created.ID, err
 }

@@ -18,12 +18,10 @@ import (
 	"github.com/payhub/payhub/internal/platform/signature"
 )
 
-// Engine is what the API needs of the engine; [sdk.Client] is one. CreateOnce and Lookup answer sdk.ErrNotSupported
-// on a plain Zeebe.
+// Engine is what the API needs of the engine; [sdk.Client] is one.
 type Engine interface {
 	batch.Engine
 	CreateOnce(ctx context.Context, once sdk.Once) (sdk.Instance, bool, error)
-	Create(ctx context.Context, processID string, variables any) (sdk.Instance, error)
 	Lookup(ctx context.Context, key sdk.OnceKey) (sdk.InstanceView, error)
 	Await(ctx context.Context, key sdk.OnceKey, atMost time.Duration) (sdk.InstanceView, error)
 	LookupInstance(ctx context.Context, processInstanceKey int64) (sdk.InstanceView, error)

@@ -390,24 +390,6 @@ func TestAnEngineThatDoesNotAnswer(t *testing.T) {
 	}
 }
 
-func TestAPlainZeebeSaysWhatItCannotPromise(t *testing.T) {
-	h := newHub(t)
-	h.zeebe = true
-	first, again := h.pay(), h.pay()
-	if first.status != 200 || first.text != again.text || !strings.Contains(first.header.Get("Warning"), "plain Zeebe") || len(h.plain) != 2 {
-		t.Errorf("%+v %+v, %d instances", first, again, len(h.plain))
-	}
-	id, _ := first.json["transactionId"].(string)
-	for _, v := range h.plain {
-		if !strings.Contains(v, `"transactionId":"`+id+`"`) { // so that the ledgers see the same keys
-			t.Errorf("an instance has another transaction id: %s", v)
-		}
-	}
-	if got := h.call("GET", "/channel/transfer/"+id, ""); got.status != 501 || got.json["errorCode"] != "NotImplemented" {
-		t.Errorf("%+v", got)
-	}
-}
-
 func TestNoPersonalDataInTheLog(t *testing.T) {
 	h := newHub(t)
 	h.pay()

@@ -35,9 +35,6 @@ func uploadProblem(ctx context.Context, err error, conflict int) *Problem {
 		return p
 	case errors.As(err, new(*intake.UnsupportedError)):
 		return problem(http.StatusNotImplemented, codeNotThere, err.Error())
-	case errors.Is(err, sdk.ErrNotSupported):
-		return problem(http.StatusNotImplemented, codeNotThere,
-			"the engine behind this hub is a plain Zeebe, which cannot keep a file so that each row is paid once; nothing was started")
 	case errors.Is(err, sdk.ErrKeyReused):
 		const reused = "Transaction already Exists: " + headerCorrelation + " was used before for another file, or with other headers"
 		p := problem(conflict, codeExists, reused)

@@ -350,11 +350,6 @@ func TestCallbacksThatAreRefused(t *testing.T) {
 	if got := h.pay("X-CallbackURL: https://a.example/", "X-Callback-URL: https://b.example/"); got.status != 400 || h.count() != 0 {
 		t.Errorf("two addresses: %s", got.text)
 	}
-	h.zeebe = true
-	if got := h.pay("X-CallbackURL: https://a.example/"); got.status != 501 || len(h.plain) != 0 {
-		t.Errorf("on a plain Zeebe: %s", got.text)
-	}
-	h.zeebe = false
 	if got := h.call("POST", "/channel/partyRegistration", `{"accountId":"1","idType":"ALIAS","idValue":"x"}`, "X-CallbackURL: https://a.example/"); got.status != 400 || h.count() != 0 {
 		t.Errorf("%s", got.text)
 	}

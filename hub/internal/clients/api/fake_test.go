@@ -28,10 +28,8 @@ type engine struct {
 	mu     sync.Mutex
 	once   map[string]*instance
 	bound  map[string]*instance
-	plain  []string     // variables of instances made without a key
 	errors []codes.Code // answers of the next calls
 	silent bool         // never answers
-	zeebe  bool         // a plain Zeebe
 	lookup string       // what account systems answer; empty is nothing
 
 	waiting   string // message name and key that a flow waits for
@@ -71,7 +69,6 @@ func (e *engine) intercept(ctx context.Context, request any, info *grpc.UnarySer
 	if len(e.errors) > 0 {
 		code, e.errors = e.errors[0], e.errors[1:]
 	}
-	zeebe := e.zeebe
 	e.mu.Unlock()
 	switch {
 	case silent:
@@ -79,8 +76,6 @@ func (e *engine) intercept(ctx context.Context, request any, info *grpc.UnarySer
 		return nil, ctx.Err()
 	case code != codes.OK:
 		return nil, status.Error(code, "made to fail")
-	case zeebe && bytes.HasPrefix([]byte(info.FullMethod), []byte("/payhub.v1.")):
-		return nil, status.Error(codes.Unimplemented, "unknown service payhub.v1.Engine")
 	}
 	return next(ctx, request)
 }
@@ -165,13 +160,6 @@ func (e *engine) PublishWithOutcome(_ context.Context, r *enginepb.PublishWithOu
 	}
 	e.waiting, e.published = "", r.Variables
 	return &enginepb.PublishWithOutcomeResponse{Outcome: enginepb.Outcome_OUTCOME_CORRELATED}, nil
-}
-
-func (e *engine) CreateProcessInstance(_ context.Context, r *gatewaypb.CreateProcessInstanceRequest) (*gatewaypb.CreateProcessInstanceResponse, error) {
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	e.plain = append(e.plain, r.Variables)
-	return &gatewaypb.CreateProcessInstanceResponse{ProcessInstanceKey: 1}, nil
 }
 
 // only is the one instance there is.

@@ -92,7 +92,6 @@ paths:
           description: "Accepted and durably stored. A repeated request gets the same response."
           headers:
             X-Idempotency-Replayed: {$ref: "#/components/headers/Replayed"}
-            Warning: {$ref: "#/components/headers/Warning"}
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Created"}
@@ -377,7 +376,6 @@ paths:
           description: "Accepted and durably stored. A repeated request gets the same response."
           headers:
             X-Idempotency-Replayed: {$ref: "#/components/headers/Replayed"}
-            Warning: {$ref: "#/components/headers/Warning"}
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Created"}
@@ -423,7 +421,6 @@ paths:
           description: "Accepted and durably stored. A repeated request gets the same response."
           headers:
             X-Idempotency-Replayed: {$ref: "#/components/headers/Replayed"}
-            Warning: {$ref: "#/components/headers/Warning"}
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Pending"}
@@ -472,7 +469,6 @@ paths:
           description: "Accepted and durably stored. A repeated request gets the same response."
           headers:
             X-Idempotency-Replayed: {$ref: "#/components/headers/Replayed"}
-            Warning: {$ref: "#/components/headers/Warning"}
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Created"}
@@ -737,7 +733,6 @@ paths:
           description: "Accepted and durably stored. A repeated request gets the same response."
           headers:
             X-Idempotency-Replayed: {$ref: "#/components/headers/Replayed"}
-            Warning: {$ref: "#/components/headers/Warning"}
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Created"}
@@ -777,7 +772,6 @@ paths:
           description: "Accepted and durably stored. A repeated request gets the same response."
           headers:
             X-Idempotency-Replayed: {$ref: "#/components/headers/Replayed"}
-            Warning: {$ref: "#/components/headers/Warning"}
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Created"}
@@ -816,7 +810,6 @@ paths:
           description: "Accepted and durably stored. A repeated request gets the same response."
           headers:
             X-Idempotency-Replayed: {$ref: "#/components/headers/Replayed"}
-            Warning: {$ref: "#/components/headers/Warning"}
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Created"}
@@ -855,7 +848,6 @@ paths:
           description: "Accepted and durably stored. A repeated request gets the same response."
           headers:
             X-Idempotency-Replayed: {$ref: "#/components/headers/Replayed"}
-            Warning: {$ref: "#/components/headers/Warning"}
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Created"}
@@ -927,7 +919,6 @@ paths:
           description: "Accepted and durably stored. A repeated request gets the same response."
           headers:
             X-Idempotency-Replayed: {$ref: "#/components/headers/Replayed"}
-            Warning: {$ref: "#/components/headers/Warning"}
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Validated"}
@@ -1223,7 +1214,7 @@ components:
       description: "true if this is the response to an earlier request with the same idempotency key."
       schema: {type: string, enum: ["true"]}
     Warning:
-      description: "Only on Zeebe; names the guarantees that do not hold."
+      description: "Names the fields that only a flow may read, or the consent that a collection waits for."
       schema: {type: string}
   responses:
     Problem:

@@ -60,9 +60,6 @@ func (o outcome) reply(ctx context.Context, accepted intake.Accepted, err error)
 	if accepted.Repeated {
 		answer.header.Set(headerReplayed, "true")
 	}
-	if accepted.OnZeebe {
-		answer.header.Set(headerWarning, `299 payhub "plain Zeebe: a repeat starts the flow again; GET of this payment is not available"`)
-	}
 	return answer
 }
 

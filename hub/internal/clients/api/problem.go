@@ -12,7 +12,6 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/internal/rules/hooks"
 	"github.com/payhub/payhub/internal/platform/rejection"
@@ -134,8 +133,6 @@ func engineProblem(ctx context.Context, err error, flow string) *Problem {
 	case errors.As(err, &down):
 		p = problem(http.StatusServiceUnavailable, codeUnreachable, down.Error()+"; nothing was started"+again)
 		p.retryAfter = 5 * time.Second
-	case errors.Is(err, sdk.ErrNotSupported):
-		p = problem(http.StatusNotImplemented, codeNotThere, "the engine behind this hub is a plain Zeebe, which cannot look up payments")
 	case code == codes.ResourceExhausted:
 		p = problem(http.StatusTooManyRequests, codeDenied, "backpressure: the engine is overloaded, or its disk is full, or a tenant's systems do not keep up; see payhub's log for the cause"+again)
 		p.retryAfter = time.Second

@@ -77,7 +77,7 @@ func nothingInDoubt() *Problem {
 func aimAtLegs(ctx context.Context, a *API, action *contract.OperatorAction) *Problem {
 	target := &action.Targets[0]
 	view, err := lookUpAtAnyTenant(ctx, a, target.TransactionID)
-	if errors.Is(err, sdk.ErrNotFound) || errors.Is(err, sdk.ErrNotSupported) {
+	if errors.Is(err, sdk.ErrNotFound) {
 		return nil
 	}
 	if err != nil {

@@ -41,9 +41,6 @@ func batchProblem(ctx context.Context, err error, separator string) error {
 		return engineProblem(ctx, err, "")
 	case errors.As(err, new(*intake.UnsupportedError)):
 		return rest.Errorf(rest.NotSupported, "%v", err)
-	case errors.Is(err, sdk.ErrNotSupported):
-		return rest.Errorf(rest.NotSupported,
-			"the engine behind this hub is a plain Zeebe, which cannot keep a file so that each row is paid once; nothing was started")
 	case errors.Is(err, sdk.ErrKeyReused), errors.As(err, new(*intake.ForbiddenError)):
 		return problemOf(err)
 	case errors.As(err, &busy):

@@ -180,7 +180,7 @@ func problemOf(err error) error {
 		p = rest.Errorf(rest.KeyReused, "the Idempotency-Key was used before for another request")
 	case errors.Is(err, sdk.ErrNotFound):
 		p = rest.Errorf(rest.NotFound, "this tenant has no such payment")
-	case errors.As(err, new(*intake.UnsupportedError)), errors.Is(err, sdk.ErrNotSupported):
+	case errors.As(err, new(*intake.UnsupportedError)):
 		p = rest.Errorf(rest.NotSupported, "%v", err)
 	case errors.As(err, new(*hooks.BindingError)):
 		p = rest.Errorf(rest.NotSupported, "%v; nothing was started (correct that, then repeat the request)", err)

@@ -2,13 +2,11 @@ package webhook
 
 import (
 	"context"
-	"errors"
 	"log/slog"
 	"maps"
 	"sync"
 	"time"
 
-	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/connectors/sdk/trace"
 	"github.com/payhub/payhub/hub/internal/clients/feed"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
@@ -129,7 +127,7 @@ func (s *Service) sync(ctx context.Context) {
 		reading, cancel := context.WithTimeout(ctx, time.Second) // a partition without a leader must not stop the other tenants
 		r, err := readRegistry(reading, s.Engine, tenant)
 		cancel()
-		s.read[tenant] = err == nil || errors.Is(err, sdk.ErrNotSupported)
+		s.read[tenant] = err == nil
 		if err != nil {
 			s.Log.Debug("a tenant's webhooks cannot be read; retrying", "tenant", tenant, "error", err)
 			continue

@@ -141,7 +141,7 @@ func (e *ConflictError) Error() string { return e.Reason }
 // Unwrap returns the cause.
 func (e *ConflictError) Unwrap() error { return e.Cause }
 
-// UnsupportedError means that the tenant's configuration or the engine cannot serve an order.
+// UnsupportedError means that the tenant's configuration cannot serve an order.
 type UnsupportedError struct {
 	Reason string
 	// Field is the cause, and Instead could have named a rail for the order. Each may be empty.

@@ -34,16 +34,13 @@ func (s *Service) idFor(ctx context.Context, tenantID, api, key string) (string,
 	if errors.Is(err, sdk.ErrNotFound) {
 		return archive.NextID(use.ID), nil
 	}
-	if errors.Is(err, sdk.ErrNotSupported) {
-		return first, nil
-	}
 	return use.ID, err
 }
 
 // BoundID returns the id of the payment that the engine has for a reused key, and otherwise the key's first id.
 func (s *Service) BoundID(ctx context.Context, tenantID, first string) (string, error) {
 	view, err := s.Engine.Lookup(ctx, sdk.OnceKey{Tenant: tenantID, API: apiReusedKey, Key: first})
-	if errors.Is(err, sdk.ErrNotFound) || errors.Is(err, sdk.ErrNotSupported) {
+	if errors.Is(err, sdk.ErrNotFound) {
 		return first, nil
 	}
 	if err != nil {

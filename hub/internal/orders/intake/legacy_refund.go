@@ -24,7 +24,7 @@ func (s *Service) numberedRefund(ctx context.Context, e Envelope, original, owne
 		}
 	}
 	given, err := s.numberedRefunds(ctx, e.Tenant.ID, original)
-	if err != nil && !errors.Is(err, sdk.ErrNotSupported) { // a plain Zeebe cannot be queried
+	if err != nil {
 		return refundSlot{}, err
 	}
 	number := slices.IndexFunc(given, func(r Seen) bool { return r.CallerKey == e.Key })

@@ -138,8 +138,6 @@ func (s *Service) paymentBehind(ctx context.Context, payee tenant.Tenant, id str
 	switch {
 	case err == nil:
 		return cmp.Or(entry.RequestState(view).TransactionID, id), nil
-	case errors.Is(err, sdk.ErrNotSupported):
-		return id, nil
 	case !errors.Is(err, sdk.ErrNotFound):
 		return "", err
 	}

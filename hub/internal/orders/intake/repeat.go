@@ -54,7 +54,7 @@ func (s *Service) unlessRepeated(ctx context.Context, o Order, rejection error) 
 }
 
 func isNoRepeat(err error) bool {
-	return errors.Is(err, sdk.ErrNotFound) || errors.Is(err, sdk.ErrNotSupported) || errors.Is(err, sdk.ErrKeyReused)
+	return errors.Is(err, sdk.ErrNotFound) || errors.Is(err, sdk.ErrKeyReused)
 }
 
 // findRepeat returns nil if a key was used for this order, without regard to the tenant's routes, rails, flows and default payee.

@@ -25,7 +25,6 @@ import (
 // Engine is what a [Service] needs of the engine. The server gives it a [Starter], and a user of package api may give any client.
 type Engine interface {
 	Creator
-	Create(ctx context.Context, processID string, variables any) (sdk.Instance, error)
 	Lookup(ctx context.Context, key sdk.OnceKey) (sdk.InstanceView, error)
 }
 
@@ -51,8 +50,6 @@ type Accepted struct {
 	Key sdk.OnceKey
 	// Repeated is true if the same request had been accepted before.
 	Repeated bool
-	// OnZeebe is true if the engine is a plain Zeebe, where a repeat starts the flow again.
-	OnZeebe bool
 	// RunsThrough is true for a new payment that waits neither for its caller nor for a date.
 	RunsThrough bool
 }
@@ -97,11 +94,7 @@ func (s *Service) start(ctx context.Context, r Request) (Accepted, error) {
 			r.Once.MaxJobWait = 0
 		}
 	}
-	accepted, err := s.create(ctx, r)
-	if errors.Is(err, sdk.ErrNotSupported) {
-		return s.startOnZeebe(ctx, r.Once)
-	}
-	return accepted, err
+	return s.create(ctx, r)
 }
 
 // create repeats a start while the engine has no leader. The log decides whether an earlier attempt got through.

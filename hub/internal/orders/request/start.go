@@ -143,7 +143,7 @@ func (s starter) requestedAt(ctx context.Context, request contract.TransferStart
 		return 0, nil
 	}
 	view, err := s.engine.Lookup(ctx, key)
-	if errors.Is(err, sdk.ErrNotFound) || errors.Is(err, sdk.ErrNotSupported) {
+	if errors.Is(err, sdk.ErrNotFound) {
 		return 0, nil
 	}
 	if err != nil {

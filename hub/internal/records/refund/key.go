@@ -24,7 +24,7 @@ func ClaimKey(ctx context.Context, engine Engine, tenant, callerID, refundID str
 	if err == nil {
 		err = binder.Bind(ctx, sdk.OnceKey{Tenant: tenant, API: apiRefundCaller, Key: callerID}, view.Key)
 	}
-	if errors.Is(err, sdk.ErrNotFound) || errors.Is(err, sdk.ErrNotSupported) {
+	if errors.Is(err, sdk.ErrNotFound) {
 		return nil
 	}
 	return err
@@ -33,7 +33,7 @@ func ClaimKey(ctx context.Context, engine Engine, tenant, callerID, refundID str
 // ByKey returns the transaction id of the refund that a caller's id belongs to. It is empty if there is none.
 func ByKey(ctx context.Context, engine Engine, tenant, callerID string) (string, error) {
 	view, err := engine.Lookup(ctx, sdk.OnceKey{Tenant: tenant, API: apiRefundCaller, Key: callerID})
-	if errors.Is(err, sdk.ErrNotFound) || errors.Is(err, sdk.ErrNotSupported) {
+	if errors.Is(err, sdk.ErrNotFound) {
 		return "", nil
 	}
 	return journal.Read(view).Terms.TransactionID, err

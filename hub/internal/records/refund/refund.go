@@ -90,8 +90,6 @@ func (s *Service) find(ctx context.Context, tenantID, id string, payers []string
 		return nil, sdk.ErrNotFound
 	})
 	switch {
-	case errors.Is(err, sdk.ErrNotSupported):
-		return nil, ErrNoLegs
 	case !errors.Is(err, sdk.ErrNotFound):
 		return book, err
 	case released:

@@ -30,22 +30,6 @@ func (s *Starter) CreateOnce(ctx context.Context, once sdk.Once) (sdk.Instance, 
 	return s.Client.CreateOnce(ctx, once)
 }
 
-// Create is that of the client, with hooks. Payments start this way on a plain Zeebe, which supports no notification hook.
-func (s *Starter) Create(ctx context.Context, processID string, variables any) (sdk.Instance, error) {
-	text, err := json.Marshal(variables)
-	if err != nil {
-		return sdk.Instance{}, err
-	}
-	once := sdk.Once{ProcessID: processID, Variables: variables}
-	if terms := observer.FromVariables(text, false).Terms; terms.Amount.Value != "" {
-		once.Journal = terms.Journal()
-	}
-	if once, _, err = Attach(s.tenants, once); err != nil {
-		return sdk.Instance{}, err
-	}
-	return s.Client.Create(ctx, processID, once.Variables)
-}
-
 // Attach adds the bound hooks to the start of a payment, and returns those that the payment has to pass. The bindings come from
 // the directory alone. Any other start is returned unchanged.
 func Attach(tenants *tenant.Directory, once sdk.Once) (_ sdk.Once, calls []contract.HookCall, err error) {

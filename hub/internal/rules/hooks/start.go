@@ -45,7 +45,7 @@ func NewStarter(client *sdk.Client, tenants *tenant.Directory) *Starter {
 // first response, whatever has become of the bindings since.
 func (s *Starter) UnlessRepeated(ctx context.Context, key sdk.OnceKey, obstacle error) error {
 	_, err := s.Lookup(ctx, key)
-	if errors.Is(err, sdk.ErrNotFound) || errors.Is(err, sdk.ErrNotSupported) {
+	if errors.Is(err, sdk.ErrNotFound) {
 		return obstacle
 	}
 	return err
