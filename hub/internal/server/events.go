@@ -27,7 +27,7 @@ func startEvents(
 	}}
 	webhooks := webhook.New(webhook.Config{
 		Engine: h.Client, Store: store, Feed: events, Tenants: routes.Tenants, Network: network, Key: key.Seed(), Now: time.Now, Log: h.log,
-		Jobs: h.telemetry.Jobs, WritesFormat: h.Client.WritesFormat, Record: h.telemetry.Record,
+		Jobs: h.telemetry.Jobs, Record: h.telemetry.Record,
 		Accounts: func(owner, tenant string) []string {
 			return guard.AccountsOf(h.listeners.access.Keys, owner, tenant, time.Now())
 		},

@@ -27,7 +27,7 @@ func (s *Service) change(r *rest.Request) (rest.Response, error) {
 	case !s.Key.sealed(w): // A new seal would resume the deliveries with a secret that the receiver does not have.
 		return rest.Response{}, rest.Errorf(rest.InvalidState, "the webhook cannot be changed, because %s", s.obstacle(w))
 	}
-	if wanted.encryptedHeaders, err = s.requestedHeaders(r, w.ID, wanted); err != nil {
+	if wanted.encryptedHeaders, err = s.requestedHeaders(w.ID, wanted); err != nil {
 		return rest.Response{}, err
 	}
 	if !wanted.areThoseOf(w) {

@@ -14,12 +14,8 @@ import (
 	"github.com/payhub/payhub/hub/internal/clients/v1/rest"
 )
 
-const (
-	// headersFormat is the first data format whose nodes all send a webhook's headers, and keep them when they change it.
-	headersFormat = 8
-	// maxAddressAndHeaders keeps a tenant's webhooks within one message.
-	maxAddressAndHeaders = 600
-)
+// maxAddressAndHeaders keeps a tenant's webhooks within one message.
+const maxAddressAndHeaders = 600
 
 // The headers that the hub sets, or that concern the connection.
 var (
@@ -30,7 +26,7 @@ var (
 var errForeignHeaders = errors.New("its headers were encrypted with another hub.key: set them again")
 
 // requestedHeaders validates the headers of a creation or a change, and returns them encrypted for the webhook with an id.
-func (s *Service) requestedHeaders(r *rest.Request, id string, wanted settings) ([]byte, error) {
+func (s *Service) requestedHeaders(id string, wanted settings) ([]byte, error) {
 	if len(wanted.Headers) == 0 {
 		return nil, nil
 	}
@@ -50,11 +46,7 @@ func (s *Service) requestedHeaders(r *rest.Request, id string, wanted settings) 
 	if len(plain)+len(wanted.URL) > maxAddressAndHeaders {
 		return nil, rest.Invalid("headers", "and url together have more than %d bytes", maxAddressAndHeaders)
 	}
-	isSupported, err := s.WritesFormat(r.Context(), headersFormat)
-	if err == nil && !isSupported {
-		err = rest.Errorf(rest.NotSupported, "a webhook's headers need data format %d", headersFormat)
-	}
-	return s.Key.encryptHeaders(id, plain), err
+	return s.Key.encryptHeaders(id, plain), nil
 }
 
 // encryptHeaders derives the nonce from the text, so that a repeated request gives the same bytes.

@@ -154,7 +154,7 @@ func (s *Service) create(r *rest.Request) (rest.Response, error) {
 	if err != nil {
 		return rest.Response{}, err
 	}
-	if wanted.encryptedHeaders, err = s.requestedHeaders(r, w.ID, wanted); err != nil {
+	if wanted.encryptedHeaders, err = s.requestedHeaders(w.ID, wanted); err != nil {
 		return rest.Response{}, err
 	}
 	w.Headers = wanted.encryptedHeaders

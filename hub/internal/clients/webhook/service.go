@@ -34,8 +34,6 @@ type Config struct {
 	Key     Key
 	// Record exports the span of a delivery. It may be nil.
 	Record trace.Recorder
-	// WritesFormat reports whether the cluster writes a data format or a later one.
-	WritesFormat func(ctx context.Context, format int) (bool, error)
 	// Accounts returns those that a caller is limited to now; none once its key has expired or was revoked.
 	Accounts func(owner, tenant string) []string
 	Now      func() time.Time

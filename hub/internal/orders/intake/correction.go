@@ -4,13 +4,11 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"slices"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/records/refund"
-	"github.com/payhub/payhub/hub/internal/rules/hooks"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
@@ -117,18 +115,6 @@ func reserveCorrection(ctx context.Context, book *refund.Book, c Correction) (pa
 	}
 	terms.CreatedBy, terms.Description = cmp.Or(c.By, auth.Origin(ctx)), cmp.Or(c.Description, terms.Description)
 	return terms, nil, nil
-}
-
-// checkPostings rejects a payment that reverses a posting, until every node knows how.
-func checkPostings(ctx context.Context, client *sdk.Client, terms payment.Terms) error {
-	if !slices.ContainsFunc(terms.Legs, func(l payment.Leg) bool { return l.Reverses != "" }) {
-		return nil
-	}
-	isRaised, err := client.WritesFormat(ctx, CorrectionFormat)
-	if err == nil && !isRaised {
-		return &hooks.BindingError{Reason: "taking money back from a loan needs data format 6"}
-	}
-	return err
 }
 
 func drawKey(terms payment.Terms) sdk.OnceKey {

@@ -22,17 +22,8 @@ func (s *Service) CreditRow(ctx context.Context, on *places.Configured, row rail
 	if canonical != receipt {
 		return fmt.Errorf("%w: the row that was credited as %s has this reference and amount too", places.ErrConflict, canonical.Reference)
 	}
-	rules, err := Rules(ctx, on.Engine)
-	if err != nil {
-		return err
-	}
 	mentions := slices.DeleteFunc(slices.Clone(references), func(r string) bool { return r == receipt.Reference })
-	var rival string
-	if (payment.Terms{Rules: rules}).Ruleset().Claims {
-		rival, err = receipt.FindRival(ctx, row, mentions)
-	} else {
-		rival, err = receipt.ClaimForRow(ctx, row.Account, references)
-	}
+	rival, err := receipt.FindRival(ctx, row, mentions)
 	if err != nil {
 		return err
 	}

@@ -26,19 +26,12 @@ func CheckReturns(ctx context.Context, client *sdk.Client) error {
 // Return starts the payment that books a return, once for its key. The money has already moved, so the payment gets none of its
 // tenant's flows, hooks and limits, and no load is shed.
 func Return(ctx context.Context, client *sdk.Client, key sdk.OnceKey, terms payment.Terms) error {
-	if err := CheckReturns(ctx, client); err != nil {
-		return err
-	}
-	rules, err := Rules(ctx, client)
-	if err != nil {
-		return err
-	}
 	if err := terms.Validate(); err != nil {
 		return err
 	}
 	hash := sha256.Sum256([]byte(terms.ReturnOf + " " + terms.Amount.Value))
 	once := sdk.Once{OnceKey: key, BodyHash: hash[:], ProcessID: contract.PaymentRailReturn}
-	terms.Rules = rules
+	terms.Rules = payment.CurrentRules
 	terms.Key = journal.RecordKey(once, terms)
 	variables, err := variablesOf(labels{Note: terms.Description}, terms, nil)
 	if err != nil {

@@ -35,9 +35,6 @@ func ChooseSystems(tenants *tenant.Directory, t *payment.Terms) error {
 			t.PayeeSystem = l.System
 		}
 	}
-	if t.PayerSystem+t.PayeeSystem != "" && t.Rules < payment.ThirdRules { // an older node would use the default system
-		return &hooks.BindingError{Reason: "a further account system needs data format 5"}
-	}
 	return nil
 }
 

@@ -193,11 +193,11 @@ func (s Service) termsOf(
 		}
 		terms = payment.ReturnedPayoutTerms(p, r, key.Key, isRaised)
 	} else {
-		reserved, booking, err := s.Refunds.ReserveReversal(ctx, p, r, key.Key, isRaised)
+		reserved, booking, err := s.Refunds.ReserveReversal(ctx, p, r, key.Key)
 		if err != nil || booking.State != "" {
 			return terms, booking, err
 		}
-		terms = payment.ReversedCollectionTerms(reserved.From, r, reserved.Refund)
+		terms = payment.ReversedCollectionTerms(p, r, reserved)
 		terms.ReturnOf = p.Terms.TransactionID
 	}
 	if original := public.ID(p.Terms); original != p.Terms.TransactionID {

@@ -128,12 +128,11 @@ func TestAReversalMayBeARefundThatCannotBeRead(t *testing.T) {
 		t.Fatal(rejection, err)
 	}
 	reversal := payment.Return{ID: "RT1", Amount: dollar("").Amount}
-	if _, booking, err := s.ReserveReversal(t.Context(), book.Original, reversal, "back",
-		true); err != nil || booking.State != payment.ReturnOpen {
+	if _, booking, err := s.ReserveReversal(t.Context(), book.Original, reversal, "back"); err != nil || booking.State != payment.ReturnOpen {
 		t.Errorf("before its confirmation: %+v, %v", booking, err)
 	}
 	reversal.Confirmed = true
-	if _, booking, err := s.ReserveReversal(t.Context(), book.Original, reversal, "back", true); err != nil || booking.State != "" {
+	if _, booking, err := s.ReserveReversal(t.Context(), book.Original, reversal, "back"); err != nil || booking.State != "" {
 		t.Errorf("after its confirmation: %+v, %v", booking, err)
 	}
 }

@@ -3,7 +3,6 @@ package hooks
 import (
 	"context"
 	"fmt"
-	"strings"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/gatewaypb"
@@ -30,11 +29,8 @@ func (s *Starter) CheckDeployed(ctx context.Context, calls []contract.HookCall) 
 		}
 		switch probed := status.Convert(s.probe(ctx, call.Binding)); probed.Code() {
 		case codes.NotFound:
-			if strings.Contains(probed.Message(), "raise-format") { // the engine has no other way to tell
-				return &BindingError{NotDeployed(call) + "; decisions need data format 2, so run 'payhub cluster raise-format' first"}
-			}
 			return &BindingError{NotDeployed(call)}
-		case codes.OK, codes.InvalidArgument, codes.FailedPrecondition, codes.Unimplemented: // data format 1 cannot probe a process
+		case codes.OK, codes.InvalidArgument, codes.FailedPrecondition:
 			s.deployed.Store(call.Binding, true)
 		}
 	}
