@@ -167,11 +167,6 @@ func (e *effects) batches() {
 	id = path.Base(e.expect("POST /batchtransactions/{id}/retry", "{}", "retries rows of the batch "+id, id).field("PollingPath"))
 	e.awaitBatch(id, `"failed":1`)
 	e.expect("POST /v1/batches/{id}/retry", "{}", "retries rows of the batch "+id, id)
-	e.request("POST /v1/batches", strings.Replace(batchToBlue(""), `"2"`, `"3"`, 1))
-	for verb, outcome := range map[string]string{"approve": "approved", "approve-new-rows": "approved", "reject": "rejected"} {
-		id = e.request("POST /v1/batches", strings.Replace(batchToBlue(""), `"2"`, `"3"`, 1)).field("id")
-		e.expect("POST /batchtransactions/{id}/"+verb, "", id+" is "+outcome, id)
-	}
 	e.expect("POST /api/v1/batches", payroll(bluePhone, "7"), "is held for an approval")
 }
 

@@ -145,7 +145,7 @@ func TestTenantActsOnlyOnItsOwn(t *testing.T) {
 			{"red-operator", "POST /api/v1/rails/greenbank/bank/responses", reason, 403},
 			{"red-operator", "POST /api/v1/places/greenbank/confirm-move", reason, 403},
 			{"red-operator", "POST /api/v1/transfers/" + transaction + "/assign", `{"reason":"test","account":"a"}`, 404},
-			{"red-operator", "POST /batchtransactions/" + batch + "/reject", "", 403},
+			{"red-operator", "POST /api/v1/batches/" + batch + "/reject", "", 404},
 			{"red-operator", "POST /v2/process-instances/" + instance + "/cancellation", "", 403},
 			{"red-operator", "POST /v2/user-tasks/" + instance + "/completion", "{}", 404},
 			{"red-approver", "POST /api/v1/actions/" + action + "/approve", reason, 404},

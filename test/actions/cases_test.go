@@ -138,20 +138,11 @@ var table = []actionCase{
 	{name: "approve-batch", kind: contract.ActionApproveBatch, prepare: func(s *scene) request {
 		return withReason("/api/v1/batches/" + s.draft("1") + "/approve")
 	}},
-	{name: "approve-batch-channel", kind: contract.ActionApproveBatch, prepare: func(s *scene) request {
-		return withReason("/batchtransactions/" + s.draft("2") + "/approve")
-	}},
 	{name: "approve-new-rows", kind: contract.ActionApproveNewRows, prepare: func(s *scene) request {
 		return withReason("/api/v1/batches/" + s.draft("3") + "/approve-new-rows")
 	}},
-	{name: "approve-new-rows-channel", kind: contract.ActionApproveNewRows, prepare: func(s *scene) request {
-		return withReason("/batchtransactions/" + s.draft("4") + "/approve-new-rows")
-	}},
 	{name: "approve-duplicate", kind: contract.ActionApproveBatch, prepare: func(s *scene) request {
 		return withReason("/api/v1/batches/" + s.duplicateBatch("5") + "/approve")
-	}},
-	{name: "approve-duplicate-channel", kind: contract.ActionApproveBatch, prepare: func(s *scene) request {
-		return withReason("/batchtransactions/" + s.duplicateBatch("6") + "/approve")
 	}},
 
 	// Accounts.

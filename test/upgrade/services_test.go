@@ -130,7 +130,7 @@ func (h *hub) finishServices(ids map[string]string, afterStart func()) {
 	h.startWithServices()
 	afterStart()
 	h.do("POST", "/v1/payments/"+ids["confirmation"]+"/confirm", "{}")
-	h.do("POST", "/batchtransactions/"+ids["held"]+"/approve", "", "X-Operator", "ann")
+	h.do("POST", "/api/v1/batches/"+ids["held"]+"/approve", `{"reason":"test"}`, "X-Operator", "ann")
 	h.approve(ids["pay draft"])
 	h.approve(ids["credit"])
 	h.approve(h.create("assign", "/api/v1/transfers/"+ids["suspense"]+"/assign", `{"reason":"test","account":"green-shop"}`, "id"))

@@ -18,7 +18,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/payhub/payhub/hub/internal/cli/kit"
-	"github.com/payhub/payhub/hub/internal/clients/api"
 	"github.com/payhub/payhub/hub/internal/orders/batch"
 )
 
@@ -101,36 +100,6 @@ func batchShowCommand(a *kit.App) *cobra.Command {
 		},
 	}
 	c.Flags().BoolVar(&watch, "watch", false, "print the progress until the batch ends; exit with 1 unless every row was paid")
-	return kit.RequireFlag(c, "tenant", "the paying tenant")
-}
-
-func batchDecideCommand(a *kit.App, verb, short string) *cobra.Command {
-	c := &cobra.Command{
-		Use: verb + " BATCH-ID", Short: short, Args: kit.Arguments(1, 1, "one batch id"),
-		Example: "  payhub batch " + verb + " 5b1e7c0a-… --tenant greenbank --reason 'wages for March'",
-		RunE: func(c *cobra.Command, args []string) error {
-			call := kit.HTTPCall{
-				Method: http.MethodPost, Path: "/batchtransactions/" + url.PathEscape(args[0]) + "/" + verb,
-				Header: map[string]string{"Platform-TenantId": kit.FlagText(c, "tenant")}, Timeout: batchTimeout,
-				Body: map[string]string{"reason": kit.FlagText(c, "reason")},
-			}
-			if by := kit.FlagText(c, "by"); by != "" {
-				call.Header["X-Operator"] = by
-			}
-			var acted api.Acted
-			if err := a.CallHTTP(c.Context(), "batch "+verb, call, &acted); err != nil {
-				return err
-			}
-			return a.Print(acted, func(w io.Writer) {
-				fmt.Fprintf(w, "batch %s: %s\n", args[0], acted.Outcome)
-				if acted.ActionID != "" {
-					fmt.Fprintf(w, "  a second operator runs: payhub action approve %s\n", acted.ActionID)
-				}
-			})
-		},
-	}
-	c.Flags().String("reason", "", "reason, recorded with the decision")
-	c.Flags().String("by", "", "operator name, in payhub dev")
 	return kit.RequireFlag(c, "tenant", "the paying tenant")
 }
 

@@ -133,9 +133,6 @@ func (a *API) routes() []route {
 		{"POST", "/channel/gsma/deposit", a.gsmaDeposit},
 		{"POST", "/channel/gsma/transaction", a.gsmaTransaction},
 		{"POST", "/batchtransactions", a.createBatch},
-		{"POST", "/batchtransactions/{batchId}/approve", a.operators(a.decideBatch("approve"))},
-		{"POST", "/batchtransactions/{batchId}/approve-new-rows", a.operators(a.decideBatch("approve-new-rows"))},
-		{"POST", "/batchtransactions/{batchId}/reject", a.operators(a.decideBatch("reject"))},
 		{"POST", "/batchtransactions/{batchId}/retry", a.retryBatch},
 		{"GET", "/batch/Summary/{batchId}", a.showBatch},
 		{"POST", "/channel/partyRegistration", a.registerParty},
@@ -155,7 +152,7 @@ func (a *API) routes() []route {
 func (a *API) Register(mux *http.ServeMux) {
 	for _, r := range a.routes() {
 		patience := a.patience
-		if r.path == pathBatches || r.path == pathNewRows || r.path == pathRetry {
+		if r.path == pathBatches || r.path == pathRetry {
 			patience = max(patience, batchPatience)
 		}
 		mux.Handle(r.method+" "+r.path, a.serve(r.endpoint, patience))

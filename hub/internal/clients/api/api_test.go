@@ -37,9 +37,10 @@ const payment = `{"clientRefId":"ref-7","payer":{"partyIdInfo":{"partyIdType":"M
 type hub struct {
 	testing.TB
 	*engine
-	mux *http.ServeMux
-	log *bytes.Buffer
-	mu  sync.Mutex
+	client *sdk.Client
+	mux    *http.ServeMux
+	log    *bytes.Buffer
+	mu     sync.Mutex
 }
 
 func newHub(t testing.TB, options ...api.Option) *hub {
@@ -71,7 +72,7 @@ func newHub(t testing.TB, options ...api.Option) *hub {
 	if err != nil {
 		t.Fatal(err)
 	}
-	h := &hub{TB: t, engine: e, mux: http.NewServeMux(), log: &bytes.Buffer{}}
+	h := &hub{TB: t, engine: e, client: client, mux: http.NewServeMux(), log: &bytes.Buffer{}}
 	options = append([]api.Option{api.Logger(slog.New(slog.NewTextHandler(h, nil))), api.Patience(testkit.Timeout)}, options...)
 	api.New(client, tenants, options...).Register(h.mux)
 	return h

@@ -12,7 +12,6 @@ import (
 
 const (
 	pathBatches   = "/batchtransactions"
-	pathNewRows   = pathBatches + "/{batchId}/approve-new-rows"
 	pathRetry     = pathBatches + "/{batchId}/retry"
 	batchPatience = time.Minute // for a file to arrive, and to be in the log
 )

@@ -3,6 +3,7 @@ package api_test
 import (
 	"archive/zip"
 	"bytes"
+	"errors"
 	"fmt"
 	"io"
 	"net/http/httptest"
@@ -14,7 +15,9 @@ import (
 	"github.com/xuri/excelize/v2"
 	"golang.org/x/text/encoding/unicode"
 
+	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/internal/clients/api"
+	"github.com/payhub/payhub/hub/internal/orders/batch"
 )
 
 const (
@@ -237,7 +240,7 @@ func TestATransferWithAByteOrderMark(t *testing.T) {
 
 func TestDuplicateBatches(t *testing.T) {
 	now := time.Date(2026, 5, 31, 23, 0, 0, 0, time.UTC)
-	h := newHub(t, api.Clock(func() time.Time { return now }), api.Authorize(anybody), api.Operators(&desk{}))
+	h := newHub(t, api.Clock(func() time.Time { return now }))
 	other := strings.NewReplacer("1,", "2,", "1.50", "7").Replace(wage)
 	exportedAgain := header + strings.NewReplacer("2,m", "8,m", "wages", "pay").Replace(other) + strings.Replace(wage, "1.50", "1.5", 1)
 	send := func(tenant, id, file string) (batchID string, got answer) {
@@ -262,21 +265,22 @@ func TestDuplicateBatches(t *testing.T) {
 		status := func() any {
 			return h.call("GET", "/batch/Summary/"+id, "", "Platform-TenantId: oldbank").json["status"]
 		}
-		decide := func(verb string) int {
-			return h.call("POST", "/batchtransactions/"+id+"/"+verb, "", "Platform-TenantId: oldbank").status
+		decide := func(verb string) error {
+			return batch.Decide(t.Context(), h.client, "oldbank", id, batch.Decision{Approved: verb == "approve"})
 		}
 		if got.json["held"] != true || status() != "HELD" {
 			t.Errorf("not held: %s, %v", got.text, status())
 		}
-		if a, b, opposite := decide(c.decision), decide(c.decision), decide(c.opposite); a != 200 || b != 200 || opposite != 409 {
-			t.Errorf("%s twice: %d and %d, then %s: %d", c.decision, a, b, c.opposite, opposite)
+		a, b, opposite := decide(c.decision), decide(c.decision), decide(c.opposite)
+		if a != nil || b != nil || !errors.Is(opposite, sdk.ErrKeyReused) {
+			t.Errorf("%s twice: %v and %v, then %s: %v", c.decision, a, b, c.opposite, opposite)
 		}
 		if _, again := send("oldbank", c.decision, exportedAgain); again.text != got.text || status() != c.status {
 			t.Errorf("after %s the batch is %v, and a repeat gets %s", c.decision, status(), again.text)
 		}
 	}
-	if got := h.call("POST", "/batchtransactions/"+original+"/reject", "", "Platform-TenantId: oldbank"); got.status != 404 {
-		t.Errorf("a batch that was not held: %d", got.status)
+	if err := batch.Decide(t.Context(), h.client, "oldbank", original, batch.Decision{}); !errors.Is(err, sdk.ErrNotFound) {
+		t.Errorf("a batch that was not held: %v", err)
 	}
 	now = now.Add(48 * time.Hour)
 	if _, got := send("greenbank", "c", exportedAgain); got.json["possibleDuplicateOf"] != nil {

@@ -69,7 +69,7 @@ func batchProblem(ctx context.Context, err error) *Problem {
 	switch {
 	case errors.As(err, &invalid):
 		return problem(http.StatusBadRequest, codeFormat, invalid.Error()).at("rows")
-	case errors.Is(err, batch.ErrNotRetryable), errors.Is(err, batch.ErrDraft):
+	case errors.Is(err, batch.ErrNotRetryable):
 		return problem(http.StatusConflict, codeExists, err.Error())
 	case errors.As(err, &busy):
 		p := problem(http.StatusServiceUnavailable, codeUnreachable, busy.Cause.Error()+"; repeat the request later")

@@ -562,58 +562,6 @@ paths:
         "501": {$ref: "#/components/responses/Problem"}
         "503": {$ref: "#/components/responses/TryAgain"}
         "504": {$ref: "#/components/responses/Problem"}
-  /batchtransactions/{batchId}/approve:
-    post:
-      operationId: approveBatch
-      tags: [operators]
-      summary: Pay every row of a held batch, also the duplicates
-      description: The first decision on a held batch is final, and may be repeated. A JSON body may give a `reason`, which is recorded.
-      parameters:
-        - $ref: "#/components/parameters/Tenant"
-        - {name: batchId, in: path, required: true, schema: {type: string}}
-      responses:
-        "200":
-          description: The decision is stored.
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/Acted"}
-              example: {outcome: approved}
-        "202": {$ref: "#/components/responses/Ordered"}
-        "400": {$ref: "#/components/responses/Problem"}
-        "403": {$ref: "#/components/responses/Problem"}
-        "404": {$ref: "#/components/responses/Problem"}
-        "409": {$ref: "#/components/responses/Problem"}
-        "429": {$ref: "#/components/responses/TryAgain"}
-        "500": {$ref: "#/components/responses/Problem"}
-        "501": {$ref: "#/components/responses/Problem"}
-        "503": {$ref: "#/components/responses/TryAgain"}
-        "504": {$ref: "#/components/responses/Problem"}
-  /batchtransactions/{batchId}/approve-new-rows:
-    post:
-      operationId: approveNewRows
-      tags: [operators]
-      summary: Pay a held batch without its duplicate rows
-      description: The first decision on a held batch is final, and may be repeated. A JSON body may give a `reason`, which is recorded.
-      parameters:
-        - $ref: "#/components/parameters/Tenant"
-        - {name: batchId, in: path, required: true, schema: {type: string}}
-      responses:
-        "200":
-          description: The decision is stored.
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/Acted"}
-              example: {outcome: approved}
-        "202": {$ref: "#/components/responses/Ordered"}
-        "400": {$ref: "#/components/responses/Problem"}
-        "403": {$ref: "#/components/responses/Problem"}
-        "404": {$ref: "#/components/responses/Problem"}
-        "409": {$ref: "#/components/responses/Problem"}
-        "429": {$ref: "#/components/responses/TryAgain"}
-        "500": {$ref: "#/components/responses/Problem"}
-        "501": {$ref: "#/components/responses/Problem"}
-        "503": {$ref: "#/components/responses/TryAgain"}
-        "504": {$ref: "#/components/responses/Problem"}
   /batchtransactions/{batchId}/retry:
     post:
       operationId: retryBatch
@@ -648,31 +596,6 @@ paths:
         "409": {$ref: "#/components/responses/Problem"}
         "413": {$ref: "#/components/responses/Problem"}
         "415": {$ref: "#/components/responses/Problem"}
-        "429": {$ref: "#/components/responses/TryAgain"}
-        "500": {$ref: "#/components/responses/Problem"}
-        "501": {$ref: "#/components/responses/Problem"}
-        "503": {$ref: "#/components/responses/TryAgain"}
-        "504": {$ref: "#/components/responses/Problem"}
-  /batchtransactions/{batchId}/reject:
-    post:
-      operationId: rejectBatch
-      tags: [operators]
-      summary: Cancel a batch that is held as a possible duplicate
-      description: The first decision on a held batch is final, and may be repeated. A JSON body may give a `reason`, which is recorded.
-      parameters:
-        - $ref: "#/components/parameters/Tenant"
-        - {name: batchId, in: path, required: true, schema: {type: string}}
-      responses:
-        "200":
-          description: The decision is stored.
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/Acted"}
-              example: {outcome: rejected}
-        "400": {$ref: "#/components/responses/Problem"}
-        "403": {$ref: "#/components/responses/Problem"}
-        "404": {$ref: "#/components/responses/Problem"}
-        "409": {$ref: "#/components/responses/Problem"}
         "429": {$ref: "#/components/responses/TryAgain"}
         "500": {$ref: "#/components/responses/Problem"}
         "501": {$ref: "#/components/responses/Problem"}

@@ -73,11 +73,22 @@ func (a *payrollAPI) reject(r *request) (any, error) {
 	if err := r.plain(); err != nil {
 		return nil, err
 	}
+	var body struct {
+		Reason string `json:"reason"`
+	}
+	if r.ContentLength != 0 {
+		if err := r.read(&body); err != nil {
+			return nil, err
+		}
+	}
+	if body.Reason != "" && !action.Printable(body.Reason, 512) {
+		return nil, wrong("reason must be printable text of at most 512 bytes")
+	}
 	s, err := a.find(r)
 	if err != nil {
 		return nil, err
 	}
-	err = batch.Decide(r.Context(), a.engine, s.PayerFSP, s.BatchID, batch.Decision{By: r.actor})
+	err = batch.Decide(r.Context(), a.engine, s.PayerFSP, s.BatchID, batch.Decision{By: r.actor, Reason: body.Reason})
 	if errors.Is(err, sdk.ErrKeyReused) || errors.Is(err, sdk.ErrNotFound) {
 		return nil, refuse(http.StatusConflict, "cancel it to stop the remaining rows", "the batch has started or was approved")
 	}

@@ -2889,6 +2889,11 @@ paths:
       parameters:
         - {name: batchId, in: path, required: true, schema: {type: string}}
         - {$ref: "#/components/parameters/Operator"}
+      requestBody:
+        content:
+          application/json:
+            schema: {type: object, properties: {reason: {type: string}}}
+            example: {reason: the wrong month}
       responses:
         "200":
           description: OK
