@@ -85,7 +85,7 @@ func startPayments(h *Host, gateway *ownGateway, store *ops.Store) (*paymentPart
 	if p.api, p.batches, err = startPaymentAPI(h, tenants, gateway, store); err != nil {
 		return nil, err
 	}
-	if p.inbox, err = startInbox(h, p.api); err != nil {
+	if p.inbox, err = startInbox(h); err != nil {
 		return nil, err
 	}
 	h.Inbox = p.inbox

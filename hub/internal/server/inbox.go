@@ -8,7 +8,6 @@ import (
 	"github.com/payhub/payhub/adapters/mojaloop"
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/internal/clients/api"
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/execution/places"
 	"github.com/payhub/payhub/hub/internal/orders/inbox"
@@ -16,7 +15,7 @@ import (
 )
 
 // startInbox serves the jobs and endpoints of inbound messages.
-func startInbox(h *Host, payments *api.API) (*inbox.Inbox, error) {
+func startInbox(h *Host) (*inbox.Inbox, error) {
 	n, client := h.node, h.Client
 	key, err := SigningKey(hubKeyFile(n.Loaded))
 	if err != nil {
@@ -46,7 +45,7 @@ func startInbox(h *Host, payments *api.API) (*inbox.Inbox, error) {
 			return callbacks.DeliverPush(ctx, m)
 		}),
 		inbox.Tenants(func(tenant string) bool { return serves[tenant] }),
-		inbox.Peers(key, peers...), inbox.Observe(metrics), inbox.Logger(n.log), inbox.Refunds(payments.RefundOf),
+		inbox.Peers(key, peers...), inbox.Observe(metrics), inbox.Logger(n.log), inbox.Refunds(h.intake.RefundOf),
 		inbox.Heeds(func(ctx context.Context, m contract.Inbound) (bool, error) {
 			if m.Channel != contract.ChannelMojaloop {
 				return true, nil

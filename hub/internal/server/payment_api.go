@@ -39,23 +39,21 @@ func startPaymentAPI(h *Host, tenants *tenant.Directory, gateway *ownGateway, st
 	if err != nil {
 		return nil, nil, failed("start", "hub.tenants: "+err.Error(), "")
 	}
-	var admit api.Admit
 	if gateway != nil && h.Hub.Gateway == "" {
-		admit = gateway.admit
+		h.intake.Admit = gateway.admit
 	}
-	h.intake.JobWait, h.intake.Admit = h.Hub.JobWait, admit
+	h.intake.JobWait = h.Hub.JobWait
 	l := h.listeners
 	options := []api.Option{
 		api.Logger(h.log), api.Signatures(verifiers), api.Authorize(l.access.MayOperate), api.Decides(l.access.Actor), api.Ending(l.draining),
-		api.JobWait(h.Hub.JobWait, admit), api.Archive(h.archive),
 	}
 	var totals batch.Now
 	if store != nil {
 		totals = batchTotals(store, h.log)
 		options = append(options, api.BatchNow(totals))
 	}
-	payments, batches := api.New(h.starter, tenants, options...), newBatches(h)
-	api.V1(payments).UseBatches(batches)
+	batches := newBatches(h)
+	payments := api.New(h.starter, h.intake, batches, options...)
 	payments.Register(l.routes)
 	routes := &rest.Server{Mux: l.routes, Tenants: tenants, Verifiers: verifiers, Now: time.Now, Log: h.log}
 	routes.Start()

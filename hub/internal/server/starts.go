@@ -27,7 +27,7 @@ func serveStarts(h *Host, models *deployed.Models) error {
 		Counter: newGrantCounter(h), Screen: newScreener(h).Screen,
 		OpenGateway: isSecured && (security.PaymentStarts != "hub" || security.MoneyJobs != "named"),
 	}
-	requests := request.HandlersOfHub(h.starter, h.intake.Tenants, h.intake.Archive, service)
+	requests := request.Handlers(h.starter, h.intake.Tenants, h.intake.Archive, service)
 	h.workers.serve("requests", slices.Concat(requests, service.Handlers(), []sdk.Handler{asks.Handler(h.Client)}))
 	return nil
 }

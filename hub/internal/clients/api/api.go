@@ -10,44 +10,34 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
-	"github.com/payhub/payhub/hub/internal/execution/places"
 	"github.com/payhub/payhub/hub/internal/orders/batch"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/internal/orders/payroll"
-	"github.com/payhub/payhub/hub/internal/records/archive"
+	"github.com/payhub/payhub/hub/internal/records/await"
 	"github.com/payhub/payhub/internal/platform/signature"
 )
 
-// Engine is what the API needs of the engine; [sdk.Client] is one.
+// Engine is what the API needs of the engine; an [intake.Starter] is one.
 type Engine interface {
+	intake.Engine
 	batch.Engine
-	CreateOnce(ctx context.Context, once sdk.Once) (sdk.Instance, bool, error)
-	Lookup(ctx context.Context, key sdk.OnceKey) (sdk.InstanceView, error)
-	Await(ctx context.Context, key sdk.OnceKey, atMost time.Duration) (sdk.InstanceView, error)
-	LookupInstance(ctx context.Context, processInstanceKey int64) (sdk.InstanceView, error)
-	PublishWithOutcome(ctx context.Context, m sdk.Message) (sdk.PublishOutcome, error)
+	await.Engine
 }
 
 // API serves the endpoints. Make one with New.
 type API struct {
 	engine   Engine
+	orders   *intake.Service
+	batches  *payroll.Service
 	tenants  *tenant.Directory
 	log      *slog.Logger
 	now      func() time.Time
 	patience time.Duration
-	jobWait  time.Duration
-	admit    Admit
 	ending   context.Context
 	refusals *refusals
 	batchNow batch.Now
-	archive  *archive.Archive
-	rails    places.Set
-
-	guardsPayrolls bool
-	keyRetention   time.Duration // 0 if it is unknown
 
 	verifiers map[string]*signature.Verifier
-	batches   func() *payroll.Service
 	uploads   map[string]payroll.Slots // by tenant; a file has one from its first byte on
 	operator  Operator
 	authorize func(r *http.Request, role string) error
@@ -63,38 +53,23 @@ func Logger(log *slog.Logger) Option { return func(a *API) { a.log = log } }
 // BatchNow says what the payments of a batch come to now, also those that changed after their end; default nil: they count as they ended.
 func BatchNow(now batch.Now) Option { return func(a *API) { a.batchNow = now } }
 
-// Clock gives the time; default time.Now.
-func Clock(now func() time.Time) Option { return func(a *API) { a.now = now } }
-
 // Patience is how long a request may wait for the engine, repeats while it has no leader included; default 10 s.
 func Patience(d time.Duration) Option { return func(a *API) { a.patience = d } }
-
-// Admit says whether an instance may begin now, by its key, MaxJobWait and Calls; the error is the gateway's. done is called when the
-// engine has answered, or is not asked after all.
-type Admit func(sdk.Once) (done func(), err error)
-
-// JobWait is how long payments that were taken may wait for workers before new ones are refused; default 0: any time. Where the gateway is in
-// this process, admit refuses them as it would, without a call; else it is nil.
-func JobWait(most time.Duration, admit Admit) Option {
-	return func(a *API) { a.jobWait, a.admit = most, admit }
-}
 
 // Signatures says how the requests of tenants are signed, by tenant id. A tenant without a verifier does not sign.
 func Signatures(verifiers map[string]*signature.Verifier) Option {
 	return func(a *API) { a.verifiers = verifiers }
 }
 
-// New makes the API of some tenants.
-func New(engine Engine, tenants *tenant.Directory, options ...Option) *API {
+// New makes the API of the tenants that a service takes orders for.
+func New(engine Engine, orders *intake.Service, batches *payroll.Service, options ...Option) *API {
 	a := &API{
-		engine: engine, tenants: tenants, log: slog.Default(), now: time.Now, patience: 10 * time.Second, authorize: nobody,
-		decides: func(_ *http.Request, named string) string { return named }, ending: context.Background(), refusals: &refusals{},
+		engine: engine, orders: orders, batches: batches, tenants: orders.Tenants, log: slog.Default(), now: orders.Now,
+		patience: 10 * time.Second, authorize: nobody, decides: func(_ *http.Request, named string) string { return named },
+		ending: context.Background(), refusals: &refusals{}, uploads: map[string]payroll.Slots{},
 	}
-	a.batches, a.uploads = ownBatches(a), map[string]payroll.Slots{}
-	if tenants != nil {
-		for _, t := range tenants.All() {
-			a.uploads[t.ID] = payroll.NewSlots()
-		}
+	for _, t := range a.tenants.All() {
+		a.uploads[t.ID] = payroll.NewSlots()
 	}
 	for _, o := range options {
 		o(a)
@@ -105,9 +80,9 @@ func New(engine Engine, tenants *tenant.Directory, options ...Option) *API {
 
 // intake returns the service that starts the API's orders. It follows the API's engine, which a wait or a watch replaces.
 func (a *API) intake() *intake.Service {
-	return &intake.Service{
-		Engine: a.engine, Tenants: a.tenants, Rails: a.rails, Archive: a.archive, Now: a.now, Log: a.log, JobWait: a.jobWait, Admit: a.admit,
-	}
+	orders := *a.orders
+	orders.Engine = a.engine
+	return &orders
 }
 
 // route is one endpoint of the API.

@@ -24,6 +24,8 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/clients/api"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
+	"github.com/payhub/payhub/hub/internal/orders/intake"
+	"github.com/payhub/payhub/hub/internal/orders/payroll"
 	"github.com/payhub/payhub/internal/testkit"
 )
 
@@ -38,12 +40,18 @@ type hub struct {
 	testing.TB
 	*engine
 	client *sdk.Client
+	orders *intake.Service
 	mux    *http.ServeMux
 	log    *bytes.Buffer
 	mu     sync.Mutex
 }
 
 func newHub(t testing.TB, options ...api.Option) *hub {
+	t.Helper()
+	return newHubAt(t, time.Now, options...)
+}
+
+func newHubAt(t testing.TB, now func() time.Time, options ...api.Option) *hub {
 	t.Helper()
 	e, client := newEngine(t)
 	tenants, err := tenant.New(
@@ -74,8 +82,16 @@ func newHub(t testing.TB, options ...api.Option) *hub {
 	}
 	h := &hub{TB: t, engine: e, client: client, mux: http.NewServeMux(), log: &bytes.Buffer{}}
 	options = append([]api.Option{api.Logger(slog.New(slog.NewTextHandler(h, nil))), api.Patience(testkit.Timeout)}, options...)
-	api.New(client, tenants, options...).Register(h.mux)
+	h.orders = &intake.Service{Engine: client, Tenants: tenants, Now: now, Log: slog.New(slog.NewTextHandler(h, nil))}
+	newAPI(client, h.orders, options...).Register(h.mux)
 	return h
+}
+
+func newAPI(client *sdk.Client, orders *intake.Service, options ...api.Option) *api.API {
+	batches := payroll.New(payroll.Dependencies{
+		Engine: client, Orders: orders, Tenants: orders.Tenants, Slots: payroll.NewSlots(), Now: orders.Now, Log: orders.Log,
+	})
+	return api.New(client, orders, batches, options...)
 }
 
 // Write takes the log.
@@ -186,7 +202,7 @@ func TestATransferFromCreateToCommitted(t *testing.T) {
 
 // The flow gets our variables and Payment Hub EE's.
 func TestStartVariables(t *testing.T) {
-	h := newHub(t, api.Clock(func() time.Time { return time.UnixMilli(1234) }))
+	h := newHubAt(t, func() time.Time { return time.UnixMilli(1234) })
 	h.call("POST", "/channel/transfer", strings.Replace(payment, `"amount":{`, `"note":"rent","amountType":"SEND","transactionType":{"scenario":"TRANSFER","initiator":"PAYER","initiatorType":"CONSUMER"},"amount":{`, 1), "X-BatchID: b-1", "X-Registering-Institution-ID: gov")
 	got, err := json.Marshal(h.only(t).variables)
 	if err != nil {
@@ -346,7 +362,8 @@ func TestTroubleWithTheEngine(t *testing.T) {
 func TestRefusalsAreLoggedOnceASecond(t *testing.T) {
 	now := time.Unix(1_766_000_000, 0)
 	full := func(sdk.Once) (func(), error) { return nil, status.Error(codes.ResourceExhausted, "too much to do") }
-	h := newHub(t, api.Clock(func() time.Time { return now }), api.JobWait(time.Second, full))
+	h := newHubAt(t, func() time.Time { return now })
+	h.orders.JobWait, h.orders.Admit = time.Second, full
 	for _, later := range []time.Duration{0, 0, 999 * time.Millisecond, time.Millisecond} {
 		now = now.Add(later)
 		if got := h.pay(); got.status != 429 {
@@ -362,11 +379,12 @@ func TestRefusalsAreLoggedOnceASecond(t *testing.T) {
 // A place that is not given back would be missing for as long as a flood lasts.
 func TestWhatIsAdmittedGivesItsPlaceBack(t *testing.T) {
 	places, keys := 0, map[sdk.OnceKey]bool{}
-	h := newHub(t, api.JobWait(time.Second, func(o sdk.Once) (func(), error) {
+	h := newHub(t)
+	h.orders.JobWait, h.orders.Admit = time.Second, func(o sdk.Once) (func(), error) {
 		places++
 		keys[o.OnceKey] = true
 		return func() { places-- }, nil
-	}))
+	}
 	h.fail(codes.ResourceExhausted)
 	for _, want := range []int{429, 200, 200} {
 		if got := h.pay(); got.status != want || places != 0 || len(keys) != 1 {

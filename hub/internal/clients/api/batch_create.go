@@ -50,7 +50,7 @@ func (a *API) createBatch(r *http.Request) reply {
 	if p := a.verify(r, caller, file.signed(a.verifiers[caller.ID])); p != nil {
 		return refuse(p)
 	}
-	accepted, err := a.batches().Accept(r.Context(), batchRequest(r, caller, file))
+	accepted, err := a.batches.Accept(r.Context(), batchRequest(r, caller, file))
 	if err != nil {
 		return refuse(uploadProblem(r.Context(), err, caller.ConflictStatus))
 	}

@@ -16,7 +16,6 @@ import (
 	"golang.org/x/text/encoding/unicode"
 
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/hub/internal/clients/api"
 	"github.com/payhub/payhub/hub/internal/orders/batch"
 )
 
@@ -240,7 +239,7 @@ func TestATransferWithAByteOrderMark(t *testing.T) {
 
 func TestDuplicateBatches(t *testing.T) {
 	now := time.Date(2026, 5, 31, 23, 0, 0, 0, time.UTC)
-	h := newHub(t, api.Clock(func() time.Time { return now }))
+	h := newHubAt(t, func() time.Time { return now })
 	other := strings.NewReplacer("1,", "2,", "1.50", "7").Replace(wage)
 	exportedAgain := header + strings.NewReplacer("2,m", "8,m", "wages", "pay").Replace(other) + strings.Replace(wage, "1.50", "1.5", 1)
 	send := func(tenant, id, file string) (batchID string, got answer) {

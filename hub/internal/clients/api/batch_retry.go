@@ -24,7 +24,7 @@ func (a *API) retryBatch(r *http.Request) reply {
 	if p != nil {
 		return refuse(p)
 	}
-	retried, err := a.batches().Retry(r.Context(), request)
+	retried, err := a.batches.Retry(r.Context(), request)
 	switch {
 	case errors.Is(err, sdk.ErrNotFound):
 		return refuse(noBatch())

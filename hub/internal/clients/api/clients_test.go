@@ -5,13 +5,15 @@ import (
 	"crypto/x509"
 	"crypto/x509/pkix"
 	"encoding/json"
+	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"strings"
 	"testing"
+	"time"
 
-	"github.com/payhub/payhub/hub/internal/clients/api"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
+	"github.com/payhub/payhub/hub/internal/orders/intake"
 )
 
 // A certificate speaks for the tenants that name it, and for those that name nobody.
@@ -27,7 +29,7 @@ func TestATenantsClientsSpeakForIt(t *testing.T) {
 		t.Fatal(err)
 	}
 	mux := http.NewServeMux()
-	api.New(client, tenants).Register(mux)
+	newAPI(client, &intake.Service{Engine: client, Tenants: tenants, Now: time.Now, Log: slog.Default()}).Register(mux)
 	pay := func(name, institution string) (status int, code string) {
 		r := httptest.NewRequest(http.MethodPost, "/channel/transfer", strings.NewReader(payment))
 		for header, value := range map[string]string{"Content-Type": "application/json", "Platform-TenantId": institution, "X-CorrelationID": name + institution} {

@@ -60,7 +60,7 @@ func submitOTP(ctx context.Context, a *API, tenantID, id, otp string) *Problem {
 		return notFound()
 	}
 	if err == nil {
-		err = a.rails.SubmitOTP(ctx, view.Key, journal.Read(view), otp)
+		err = a.orders.Rails.SubmitOTP(ctx, view.Key, journal.Read(view), otp)
 	}
 	return otpProblem(ctx, err)
 }

@@ -3,7 +3,6 @@ package api
 import (
 	"slices"
 
-	"github.com/payhub/payhub/hub/internal/records/archive"
 	"github.com/payhub/payhub/internal/payment/journal"
 )
 
@@ -28,10 +27,6 @@ func TransferAPIs() []string { return slices.Clone(transferAPIs) }
 
 // transferAPIs has the namespaces of journal.ScopeOrdered. Its order decides which payment a caller's key means, if several have that key.
 var transferAPIs = []string{apiTransfer, apiGSMATransfer, apiGSMADeposit, apiGSMATransaction, apiCollection}
-
-// Archive lets callers read and refund the payments that have left the engine, and gives a key that is used again after that a new id.
-// The default is none.
-func Archive(old *archive.Archive) Option { return func(a *API) { a.archive = old } }
 
 // transactionID returns the first id of a caller's key.
 func transactionID(tenantID, api, callerID string) string {

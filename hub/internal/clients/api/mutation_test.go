@@ -361,8 +361,8 @@ func TestTheOrderOfMistakes(t *testing.T) {
 
 // The state in a callback is the one that the API answers with.
 func TestAStatusForCallbacks(t *testing.T) {
-	e, client := newEngine(t)
-	a := api.New(client, nil)
+	h := newHub(t)
+	e, a := h.engine, newAPI(h.client, h.orders)
 	e.once["greenbank\x00transfer\x00t-1"] = &instance{variables: map[string]json.RawMessage{"credit": json.RawMessage(`{"outcome":"unknown"}`)}, state: enginepb.InstanceState_INSTANCE_STATE_ACTIVE}
 	s, err := a.Status(t.Context(), "greenbank", "transfer", "t-1")
 	text, _ := json.Marshal(s.Answer)

@@ -15,8 +15,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 )
 
-// Operator carries out what operators ask for. The back office writes it down before, and waits for a second
-// person where one is needed.
+// Operator carries out the actions of operators. It records each first, and waits for its approval where one is needed.
 type Operator interface {
 	// Act gives the action with its result; without one it is not over.
 	Act(ctx context.Context, action contract.OperatorAction) (contract.ActionRecord, error)

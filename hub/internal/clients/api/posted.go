@@ -74,9 +74,7 @@ func (in posted) envelope() intake.Envelope {
 func (a *API) submit(r *http.Request, in posted, o intake.Order, names map[intake.Field]string) reply {
 	o.Envelope = in.envelope()
 	o.RequestID = httpguard.RequestID(r.Context())
-	orders := a.intake()
-	orders.Directories = a.batches().Directories()
-	accepted, err := orders.Submit(r.Context(), o)
+	accepted, err := a.intake().Submit(r.Context(), o)
 	return outcome{names, in.caller.ConflictStatus}.reply(r.Context(), accepted, err)
 }
 
@@ -94,11 +92,11 @@ func (a *API) startFlow(r *http.Request, in posted, api, purpose string, variabl
 
 // overloaded refuses a request that could not begin now whatever its body says: in a flood, parsing bodies is most of what refusals cost.
 func (a *API) overloaded(ctx context.Context, in posted, api string) *Problem {
-	if a.admit == nil || api == apiRefund { // whose id, and so its partition, is not known yet
+	if a.orders.Admit == nil || api == apiRefund { // whose id, and so its partition, is not known yet
 		return nil
 	}
 	key := sdk.OnceKey{Tenant: in.caller.ID, API: api, Key: transactionID(in.caller.ID, api, in.callerID)}
-	done, err := a.admit(sdk.Once{OnceKey: key, MaxJobWait: a.jobWait})
+	done, err := a.orders.Admit(sdk.Once{OnceKey: key, MaxJobWait: a.orders.JobWait})
 	if err != nil {
 		return engineProblem(ctx, err, "")
 	}

@@ -1,13 +1,10 @@
 package api
 
 import (
-	"context"
 	"errors"
 	"net/http"
 	"strings"
 
-	"github.com/payhub/payhub/connectors/rail"
-	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/execution/places"
 	"github.com/payhub/payhub/hub/internal/execution/receipts"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
@@ -20,7 +17,6 @@ const IncomingPath = "/rails/incoming/"
 // RegisterIncoming adds the route for incoming payments to a mux. It needs one of a rail's keys. A client of the payment API has no
 // such key, because a report credits an account without debiting one.
 func (a *API) RegisterIncoming(mux *http.ServeMux, all places.Set) {
-	a.rails = all
 	mux.Handle(http.MethodPost+" "+IncomingPath+"{tenant}/{rail}", a.serve(func(r *http.Request) reply {
 		on := all.Find(r.PathValue("tenant"), r.PathValue("rail"))
 		scheme, key, _ := strings.Cut(r.Header.Get("Authorization"), " ")
@@ -56,15 +52,4 @@ func (a *API) receive(r *http.Request, on *places.Configured) reply {
 		return refuse(problem(http.StatusServiceUnavailable, codeUnreachable, err.Error()+"; repeat the report"))
 	}
 	return outcome{conflict: http.StatusConflict}.reply(r.Context(), accepted, err)
-}
-
-// ReceiveIncoming starts the payment of money that has arrived on a rail, once for each of the rail's references.
-func (a *API) ReceiveIncoming(ctx context.Context, on *places.Configured, in rail.Incoming) error {
-	return a.intake().ReceiveIncoming(ctx, on, in)
-}
-
-// Assign moves the money of a tenant's payment from the suspense account to another account, once for each key, and returns the id and
-// the status of that transfer. The status is ABORTED without an id if the payment cannot be assigned.
-func (a *API) Assign(ctx context.Context, tenantID, paymentID, key, account string) (id string, status contract.Status, err error) {
-	return a.intake().Assign(ctx, tenantID, paymentID, key, account)
 }

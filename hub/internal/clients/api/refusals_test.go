@@ -9,13 +9,13 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/hub/internal/clients/api"
 )
 
 func TestRetryAfterSpreadsACrowd(t *testing.T) {
 	now := time.Unix(1_766_000_000, 0)
 	full := func(sdk.Once) (func(), error) { return nil, status.Error(codes.ResourceExhausted, "too much to do") }
-	h := newHub(t, api.Clock(func() time.Time { return now }), api.JobWait(time.Second, full))
+	h := newHubAt(t, func() time.Time { return now })
+	h.orders.JobWait, h.orders.Admit = time.Second, full
 	for _, c := range []struct{ callers, longest int }{
 		{400, 8},
 		{100, 3},

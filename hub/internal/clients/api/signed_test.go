@@ -30,7 +30,7 @@ func signing(t *testing.T, scheme signature.Scheme, now time.Time) (*hub, *signa
 	if err != nil {
 		t.Fatal(err)
 	}
-	return newHub(t, api.Signatures(map[string]*signature.Verifier{"greenbank": verifier}), api.Clock(func() time.Time { return now })), signer
+	return newHubAt(t, func() time.Time { return now }, api.Signatures(map[string]*signature.Verifier{"greenbank": verifier})), signer
 }
 
 // signed are the headers of a signed request.

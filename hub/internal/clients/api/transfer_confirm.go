@@ -38,10 +38,7 @@ func confirmationOf(p *payment.Payment) *Confirmation {
 
 // confirmTransfer takes a caller's response for a payment with legs. isOwn is false for any other payment.
 func (a *API) confirmTransfer(ctx context.Context, caller tenant.Tenant, id string, accept bool) (answer reply, isOwn bool) {
-	engine, appends := a.engine.(interface {
-		AppendJournal(ctx context.Context, entry sdk.Append) (variables []byte, appended bool, err error)
-	})
-	if !appends || len(id) != 36 || !printable(id, 36) {
+	if len(id) != 36 || !printable(id, 36) {
 		return reply{}, false
 	}
 	for appended := false; ; appended = true {
@@ -68,7 +65,7 @@ func (a *API) confirmTransfer(ctx context.Context, caller tenant.Tenant, id stri
 			return refuse(idle.at("transactionId")), true
 		}
 		signal := payment.Signal{Confirmation: &payment.Confirmation{Accept: accept, Version: p.Draft.Version}}
-		_, _, err = engine.AppendJournal(ctx, sdk.Append{Instance: view.Key, Name: payment.SignalConfirmation, Variables: signal, Signal: true})
+		_, _, err = a.engine.AppendJournal(ctx, sdk.Append{Instance: view.Key, Name: payment.SignalConfirmation, Variables: signal, Signal: true})
 		if err != nil {
 			return refuse(engineProblem(ctx, err, "")), true
 		}

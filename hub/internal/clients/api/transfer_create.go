@@ -22,7 +22,7 @@ func (a *API) createTransfer(r *http.Request) reply {
 	if p != nil {
 		return refuse(p)
 	}
-	in.directory = a.batches().Directories()[in.caller.ID]
+	in.directory = a.orders.Directories[in.caller.ID]
 	request, order, own := readTransfer(&in)
 	if request.AuthenticationType != "" {
 		in.mistakes.add(codeFormat, "authenticationType", "must be empty: one-time passwords are for requests to pay")

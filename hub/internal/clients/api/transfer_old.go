@@ -51,7 +51,7 @@ func (a *API) findOldByKey(ctx context.Context, caller tenant.Tenant, apis []str
 		if id != first {
 			return a.find(ctx, caller, []string{api}, func(string) string { return id })
 		}
-		use, err := a.archive.LatestUse(ctx, first)
+		use, err := a.orders.Archive.LatestUse(ctx, first)
 		if err != nil {
 			return Transfer{}, readProblem(ctx, err, caller.Flow)
 		}
@@ -66,7 +66,7 @@ func (a *API) findOldByKey(ctx context.Context, caller tenant.Tenant, apis []str
 }
 
 func (a *API) oldPayment(ctx context.Context, tenantID, id string) (Transfer, error) {
-	old, err := a.archive.Payment(ctx, id, func(p *payment.Payment) bool { return p.Terms.Owner() == tenantID })
+	old, err := a.orders.Archive.Payment(ctx, id, func(p *payment.Payment) bool { return p.Terms.Owner() == tenantID })
 	if err != nil {
 		return Transfer{}, err
 	}
@@ -89,7 +89,7 @@ func (a *API) oldPayment(ctx context.Context, tenantID, id string) (Transfer, er
 // have lost, the id of the transfer still derives from the request's.
 func (a *API) oldRequest(ctx context.Context, tenantID, id string) (Transfer, error) {
 	payer, transferID := tenantID, refund.TransferID(tenantID, id)
-	request, err := a.archive.Request(ctx, tenantID, id)
+	request, err := a.orders.Archive.Request(ctx, tenantID, id)
 	switch {
 	case errors.Is(err, sdk.ErrNotFound):
 		if payer, err = a.payerOfLostRequest(ctx, tenantID, id); err != nil {

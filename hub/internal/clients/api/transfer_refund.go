@@ -1,7 +1,6 @@
 package api
 
 import (
-	"context"
 	"encoding/json"
 	"maps"
 	"net/http"
@@ -67,31 +66,4 @@ func rejectUnknownFields(body []byte, hasAmount bool, v *violations) {
 		v.add(codeFormat, name, "is not known: a refund has amount, reason and returnFees, and without amount the whole payment is refunded")
 		return
 	}
-}
-
-// AllowsPartialRefunds reports whether a tenant may give a payment back in several parts.
-func (a *API) AllowsPartialRefunds(tenantID string) bool {
-	return a.intake().AllowsPartialRefunds(tenantID)
-}
-
-// Refund does for a tenant that was paid what POST /channel/transfer/{original}/refund does, and returns the refund's
-// transaction id. callerID is what the caller calls it: the same one names the same refund. A [Problem] says why it is not given.
-func (a *API) Refund(ctx context.Context, tenantID, original, callerID string, amount *contract.Amount, reason string) (string, error) {
-	id, err := a.intake().Refund(ctx, tenantID, original, callerID, amount, reason)
-	if err != nil {
-		caller, _ := a.tenants.Get(tenantID)
-		return "", outcome{channelNames, caller.ConflictStatus}.problem(ctx, err)
-	}
-	return id, nil
-}
-
-// RefundOf finds the refund that a tenant gave of a payment, by its transaction id, with its state; sdk.ErrNotFound if there is
-// none. Of several it is the latest one that was not ABORTED, or else the last.
-func (a *API) RefundOf(ctx context.Context, tenantID, original string) (string, contract.Status, error) {
-	return a.intake().RefundOf(ctx, tenantID, original)
-}
-
-// RefundStatus returns the status of a tenant's refund, by the id that [API.Refund] returned; sdk.ErrNotFound if there is none.
-func (a *API) RefundStatus(ctx context.Context, tenantID, id string) (contract.Status, error) {
-	return a.intake().RefundStatus(ctx, tenantID, id)
 }

@@ -4,14 +4,12 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/payhub/payhub/hub/internal/clients/api"
 )
 
 func TestWhatHasExpiredIsNotBegun(t *testing.T) {
 	for _, path := range []string{"/channel/transfer", "/channel/transactionRequest"} {
 		now := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
-		h := newHub(t, api.Clock(func() time.Time { return now }))
+		h := newHubAt(t, func() time.Time { return now })
 		until := func(expiration, id string) answer {
 			return h.call("POST", path, strings.Replace(full[path], fullExpiration, expiration, 1), "X-CorrelationID: "+id)
 		}

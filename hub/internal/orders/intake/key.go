@@ -65,17 +65,14 @@ func NamesOf(view sdk.InstanceView) Names {
 // bindReusedKey records in the engine which payment a key names, unless that has the key's first id.
 func (s *Service) bindReusedKey(ctx context.Context, key string, started sdk.OnceKey) error {
 	first := journal.TransactionID(started.Tenant, started.API, key)
-	binder, able := s.Engine.(interface {
-		BindShared(ctx context.Context, key sdk.OnceKey, processInstanceKey int64) ([]int64, error)
-	})
-	if started.Key == first || !able {
+	if started.Key == first {
 		return nil
 	}
 	view, err := s.Engine.Lookup(ctx, started)
 	if err != nil {
 		return err
 	}
-	_, err = binder.BindShared(ctx, sdk.OnceKey{Tenant: started.Tenant, API: apiReusedKey, Key: first}, view.Key)
+	_, err = s.Engine.BindShared(ctx, sdk.OnceKey{Tenant: started.Tenant, API: apiReusedKey, Key: first}, view.Key)
 	return err
 }
 

@@ -22,10 +22,10 @@ import (
 	"github.com/payhub/payhub/internal/platform/retry"
 )
 
-// Engine is what a [Service] needs of the engine. The server gives it a [Starter], and a user of package api may give any client.
+// Engine is what a [Service] needs of the engine. The server gives it a [Starter].
 type Engine interface {
-	Creator
-	Lookup(ctx context.Context, key sdk.OnceKey) (sdk.InstanceView, error)
+	refund.Engine
+	BindShared(ctx context.Context, key sdk.OnceKey, processInstanceKey int64) ([]int64, error)
 }
 
 // Service accepts orders. It keeps no state, and is safe for concurrent use.

@@ -10,6 +10,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/hub/internal/records/refund"
 	"github.com/payhub/payhub/hub/internal/records/restored"
 	"github.com/payhub/payhub/internal/phee/current"
 	"github.com/payhub/payhub/internal/phee/observer"
@@ -117,7 +118,7 @@ func (s starter) checkWithoutLegs(ctx context.Context, job sdk.Job[refundInput])
 	}
 	id := job.Variables.TransactionID
 	err = current.ReserveRefund(ctx, s.engine, original.key,
-		observer.Refund{TransactionID: id, TransferID: TransferID(asked.Tenant, id), Tenant: asked.Tenant, Amount: amount})
+		observer.Refund{TransactionID: id, TransferID: refund.TransferID(asked.Tenant, id), Tenant: asked.Tenant, Amount: amount})
 	switch unjournaled := errors.Is(err, sdk.ErrNotFound); {
 	case errors.Is(err, current.ErrOverRefund):
 		return rejectCheck(contract.CodeLimitExceeded, "%s", err)

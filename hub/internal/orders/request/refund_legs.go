@@ -31,7 +31,7 @@ func (s starter) checkWithLegs(ctx context.Context, job sdk.Job[refundInput], bo
 		return outcome
 	}
 	amount := *cmp.Or(in.Request.Amount, new(payment.RefundableAmount(original, in.ReturnFees)))
-	wanted := lineage.Request{ID: in.TransactionID, TransferID: TransferID(in.Request.Tenant, in.TransactionID), Fees: in.ReturnFees}
+	wanted := lineage.Request{ID: in.TransactionID, TransferID: refund.TransferID(in.Request.Tenant, in.TransactionID), Fees: in.ReturnFees}
 	terms, rejection, err := reserve(ctx, book, wanted, amount)
 	if err != nil {
 		return sdk.NotSent[refundAnswer](err)

@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"time"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
@@ -17,9 +16,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
-	"github.com/payhub/payhub/hub/internal/records/archive"
 	"github.com/payhub/payhub/hub/internal/records/refund"
-	"github.com/payhub/payhub/hub/internal/records/register"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
 )
@@ -31,32 +28,8 @@ const API = "transfer"
 // scenarioRefund is what schemes call a transfer that gives another one back.
 const scenarioRefund = "REFUND"
 
-// Engine is what the handlers need of the engine; [sdk.Client] is one.
-type Engine interface {
-	register.Engine
-	CreateOnce(ctx context.Context, once sdk.Once) (sdk.Instance, bool, error)
-	Lookup(ctx context.Context, key sdk.OnceKey) (sdk.InstanceView, error)
-}
-
-// TransferID is the id of the transfer that follows from a request: derived, so that starting it again names the same one.
-func TransferID(payerTenant, origin string) string {
-	return refund.TransferID(payerTenant, origin)
-}
-
-// Handlers serve contract.JobTransferStart and contract.JobRefundCheck. The log decides whether a transfer is new, so the job may come
-// any number of times.
-func Handlers(engine Engine, tenants *tenant.Directory) []sdk.Handler {
-	return HandlersWithArchive(engine, tenants, nil)
-}
-
-// HandlersWithArchive is [Handlers] for a hub that also refunds the payments which have left the engine.
-func HandlersWithArchive(engine Engine, tenants *tenant.Directory, old *archive.Archive) []sdk.Handler {
-	s := starter{engine, tenants, refund.New(engine, tenants, old, time.Now)}
-	return []sdk.Handler{sdk.Handle(contract.JobTransferStart, s.start), sdk.Handle(contract.JobRefundCheck, s.checkRefund)}
-}
-
 type starter struct {
-	engine  Engine
+	engine  refund.Engine
 	tenants *tenant.Directory
 	refunds *refund.Service
 }
@@ -170,7 +143,7 @@ func transferOf(payer tenant.Tenant, in startInput) (intake.Request, error) {
 		return intake.Request{}, err
 	}
 	hash := sha256.Sum256(body)
-	id := TransferID(payer.ID, request.Origin)
+	id := refund.TransferID(payer.ID, request.Origin)
 	variables := contract.Start{
 		TransactionID: id, Tenant: payer.ID, PayeeTenant: request.PayeeTenant,
 		Payer: request.Payer, Payee: request.Payee, Amount: request.Amount, RefundOf: request.RefundOf,

@@ -17,6 +17,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/orders/request"
+	"github.com/payhub/payhub/hub/internal/records/refund"
 )
 
 // log stands for the engine's: a key starts once.
@@ -39,6 +40,14 @@ func (l *log) CreateOnce(_ context.Context, once sdk.Once) (sdk.Instance, bool, 
 	l.started[once.OnceKey] = once
 	return sdk.Instance{}, !again, nil
 }
+
+// AppendJournal finds no journal, as for a payment that was started on data format 1.
+func (l *log) AppendJournal(context.Context, sdk.Append) ([]byte, bool, error) {
+	return nil, false, sdk.ErrNotFound
+}
+
+// Bind accepts every key, because no test uses one twice.
+func (l *log) Bind(context.Context, sdk.OnceKey, int64) error { return nil }
 
 func (l *log) Lookup(_ context.Context, key sdk.OnceKey) (sdk.InstanceView, error) {
 	once, known := l.started[key]
@@ -63,7 +72,7 @@ func play(t *testing.T, l *log, jobs ...string) (ends []sdktest.End) {
 		t.Fatal(err)
 	}
 	gateway, client := sdktest.NewGateway(t)
-	defer sdktest.Run(t, client, request.Handlers(l, tenants)...)()
+	defer sdktest.Run(t, client, request.Handlers(l, tenants, nil, nil)...)()
 	for _, variables := range jobs {
 		ends = append(ends, gateway.Await(t, gateway.Add(&gatewaypb.ActivatedJob{
 			Type: contract.JobTransferStart, Variables: variables, Retries: 3,
@@ -84,7 +93,7 @@ func result(t *testing.T, end sdktest.End) contract.TransferStartResult {
 func TestARequestIsPaidOnce(t *testing.T) {
 	l := &log{started: map[sdk.OnceKey]sdk.Once{}}
 	ends := play(t, l, fmt.Sprintf(asked, "10.50"), fmt.Sprintf(asked, "10.50"), fmt.Sprintf(asked, "99.00"))
-	id := request.TransferID("greenbank", "r-1")
+	id := refund.TransferID("greenbank", "r-1")
 	for _, end := range ends[:2] {
 		if r := result(t, end); r.Outcome != contract.Done || r.TransactionID != id {
 			t.Errorf("%+v", r)

@@ -126,12 +126,8 @@ func (b *Book) append(ctx context.Context, name string, variables any) error {
 }
 
 func (b *Book) appendEntry(ctx context.Context, entry sdk.Append) error {
-	engine, ok := b.service.engine.(appender)
-	if !ok {
-		return fmt.Errorf("%w: the engine cannot append to a journal", sdk.ErrNotSupported)
-	}
 	entry.Instance = b.instance
-	_, _, err := engine.AppendJournal(ctx, entry)
+	_, _, err := b.service.engine.AppendJournal(ctx, entry)
 	if err == nil {
 		b.length++
 	}

@@ -14,15 +14,12 @@ const apiRefundCaller = "refund.caller"
 // ClaimKey binds a caller's id to a refund that has started. It returns sdk.ErrKeyReused if the id belongs to another refund, and
 // does nothing for a refund that has no idempotency key.
 func ClaimKey(ctx context.Context, engine Engine, tenant, callerID, refundID string) error {
-	binder, able := engine.(interface {
-		Bind(ctx context.Context, key sdk.OnceKey, processInstanceKey int64) error
-	})
-	if !able || callerID == "" {
+	if callerID == "" {
 		return nil
 	}
 	view, err := engine.Lookup(ctx, sdk.OnceKey{Tenant: tenant, API: apiRequest, Key: refundID})
 	if err == nil {
-		err = binder.Bind(ctx, sdk.OnceKey{Tenant: tenant, API: apiRefundCaller, Key: callerID}, view.Key)
+		err = engine.Bind(ctx, sdk.OnceKey{Tenant: tenant, API: apiRefundCaller, Key: callerID}, view.Key)
 	}
 	if errors.Is(err, sdk.ErrNotFound) {
 		return nil

@@ -35,13 +35,11 @@ const (
 // ErrNoLegs means that the tenant was paid by no payment with legs of that id. A payment of a released flow may have it.
 var ErrNoLegs = errors.New("the tenant was paid by no such payment with legs")
 
-// Engine is what refunds need of the engine; *sdk.Client is one. To reserve, it must also have that client's AppendJournal.
+// Engine is what refunds need of the engine; *sdk.Client is one.
 type Engine interface {
 	CreateOnce(ctx context.Context, once sdk.Once) (sdk.Instance, bool, error)
 	Lookup(ctx context.Context, key sdk.OnceKey) (sdk.InstanceView, error)
-}
-
-type appender interface {
+	Bind(ctx context.Context, key sdk.OnceKey, processInstanceKey int64) error
 	AppendJournal(ctx context.Context, entry sdk.Append) (variables []byte, appended bool, err error)
 }
 
