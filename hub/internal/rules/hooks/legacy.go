@@ -10,7 +10,6 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/enginepb"
-	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/internal/phee/observer"
@@ -43,7 +42,7 @@ func Attach(tenants *tenant.Directory, once sdk.Once) (_ sdk.Once, calls []contr
 	payer, _ := tenants.Get(terms.Tenant)
 	var payee tenant.Tenant
 	// Over a scheme, the payee's hooks run in the incoming transfer, even if both tenants are at this hub.
-	if payer.Scheme != tenant.SchemeMojaloop || once.ProcessID == flows.LocalTransfer {
+	if payer.Scheme != tenant.SchemeMojaloop || once.ProcessID == localTransfer {
 		payee, _ = tenants.Get(terms.PayeeTenant)
 	}
 	currency := cmp.Or(terms.PayerCurrency, terms.Amount.Currency) // the hooks of a conversion see what the payer pays

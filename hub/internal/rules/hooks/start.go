@@ -15,7 +15,6 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 )
@@ -83,11 +82,18 @@ func Bind(once *sdk.Once, parties Parties) (calls []contract.HookCall) {
 	return calls
 }
 
-// RunsHooks reports whether a flow runs screening and fee hooks: it is built in and does so, or one of the tenants says that it does.
+// The flows of earlier releases that run hooks. A tenant may still bind its copy of one.
+const (
+	localTransfer            = "local-transfer"
+	mojaloopTransfer         = "mojaloop-transfer"
+	mojaloopIncomingTransfer = "mojaloop-incoming-transfer"
+)
+
+// RunsHooks reports whether a flow runs screening and fee hooks: it is one of payhub's that do, or one of the tenants says that it does.
 // If that is wrong, the account system's worker rejects the hold or credit.
 func RunsHooks(flow string, tenants ...tenant.Tenant) bool {
 	switch flow {
-	case flows.LocalTransfer, flows.MojaloopTransfer, flows.MojaloopIncomingTransfer, contract.PaymentBetweenAccounts:
+	case localTransfer, mojaloopTransfer, mojaloopIncomingTransfer, contract.PaymentBetweenAccounts:
 		return true
 	}
 	return slices.ContainsFunc(tenants, func(t tenant.Tenant) bool { return slices.Contains(t.Hooks.Flows, flow) })
