@@ -55,7 +55,6 @@ func TestCommandsAcceptTheConsolesWordsAndTheReleasedOnes(t *testing.T) {
 		"instance list --flow pay":                          "processDefinitionId=pay",
 		"instance list --process pay":                       "processDefinitionId=pay",
 		"action reject a --reason r":                        "POST /api/v1/actions/a/refuse",
-		"action refuse a --reason r":                        "POST /api/v1/actions/a/refuse",
 		"work do approvals:a reject --reason r":             "POST /refuse",
 		"payment decide p failed --reason r":                `"decision":"rejected"`,
 		"payment decide p succeeded --reason r":             `"decision":"done"`,

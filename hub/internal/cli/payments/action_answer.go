@@ -8,7 +8,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/cli/kit"
 )
 
-// actionAnswerCommand makes the command that approves or rejects an action. route is its name in the API, and in earlier releases.
+// actionAnswerCommand makes the command that approves or rejects an action. route is its name in the API.
 func actionAnswerCommand(a *kit.App, answer, route, short string) *cobra.Command {
 	var o kit.ActionFlags
 	what := "action " + answer
@@ -18,9 +18,6 @@ func actionAnswerCommand(a *kit.App, answer, route, short string) *cobra.Command
 		RunE: func(c *cobra.Command, args []string) error {
 			return a.Perform(c.Context(), what, "/api/v1/actions/"+url.PathEscape(args[0])+"/"+route, o, nil)
 		},
-	}
-	if route != answer {
-		c.Aliases = []string{route}
 	}
 	c.Flags().StringVar(&o.Reason, "reason", "", "reason (required)")
 	c.Flags().StringVar(&o.By, "by", "", "operator name, in payhub dev")
