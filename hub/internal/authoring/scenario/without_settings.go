@@ -119,9 +119,7 @@ func (r *run) withLegs(tenants *tenant.Directory, once sdk.Once, terms payment.T
 		terms.PayeeTenant, terms.PayeeRail = "", tenant.SchemeMojaloop
 	}
 	once.Tenant, terms.Rules = terms.Owner(), payment.CurrentRules
-	if err := intake.ChooseSystems(tenants, &terms); err != nil {
-		return once, err
-	}
+	intake.ChooseSystems(tenants, &terms)
 	once, _, err := intake.Prepare(tenants, once, terms)
 	if err != nil {
 		return once, err

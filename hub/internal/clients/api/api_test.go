@@ -39,7 +39,7 @@ const payment = `{"clientRefId":"ref-7","payer":{"partyIdInfo":{"partyIdType":"M
 type hub struct {
 	testing.TB
 	*engine
-	client *sdk.Client
+	client directStarter
 	orders *intake.Service
 	mux    *http.ServeMux
 	log    *bytes.Buffer
@@ -87,7 +87,7 @@ func newHubAt(t testing.TB, now func() time.Time, options ...api.Option) *hub {
 	return h
 }
 
-func newAPI(client *sdk.Client, orders *intake.Service, options ...api.Option) *api.API {
+func newAPI(client directStarter, orders *intake.Service, options ...api.Option) *api.API {
 	batches := payroll.New(payroll.Dependencies{
 		Engine: client, Orders: orders, Tenants: orders.Tenants, Slots: payroll.NewSlots(), Now: orders.Now, Log: orders.Log,
 	})

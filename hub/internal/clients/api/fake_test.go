@@ -18,6 +18,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/enginepb"
 	"github.com/payhub/payhub/engine/gatewaypb"
+	"github.com/payhub/payhub/hub/internal/orders/intake"
 )
 
 // engine is an engine's services in memory, with the promises of the real ones: created once per key, found at once.
@@ -45,8 +46,19 @@ type instance struct {
 	journal   []*enginepb.JournalEntry
 }
 
+// directStarter starts payments without an intake.Starter's checks, hooks and routing.
+type directStarter struct{ *sdk.Client }
+
+func (s directStarter) Start(ctx context.Context, r intake.Request) (sdk.Instance, bool, error) {
+	return s.CreateOnce(ctx, r.Unprepared())
+}
+
+func (directStarter) CheckRecovered(context.Context) error { return nil }
+
+func (directStarter) FinishRoute(context.Context, *intake.Request) error { return nil }
+
 // newEngine starts the services and a client for them.
-func newEngine(t testing.TB) (*engine, *sdk.Client) {
+func newEngine(t testing.TB) (*engine, directStarter) {
 	e := &engine{once: map[string]*instance{}, bound: map[string]*instance{}, lookup: `{"outcome":"done","account":"a-1"}`}
 	listener := bufconn.Listen(1 << 20)
 	server := grpc.NewServer(grpc.UnaryInterceptor(e.intercept))
@@ -60,7 +72,7 @@ func newEngine(t testing.TB) (*engine, *sdk.Client) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = client.Close(); server.Stop(); <-served })
-	return e, client
+	return e, directStarter{client}
 }
 
 func (e *engine) intercept(ctx context.Context, request any, info *grpc.UnaryServerInfo, next grpc.UnaryHandler) (any, error) {

@@ -52,10 +52,8 @@ func (s *Service) CheckRow(ctx context.Context, tenantID string, order contract.
 }
 
 func (s *Service) checkRouted(ctx context.Context, tenantID string, r Request) (_ Plan, err error) {
-	if starter, ok := s.Engine.(*Starter); ok {
-		if err := starter.finishRoute(ctx, &r); err != nil {
-			return Plan{}, err
-		}
+	if err := s.Engine.FinishRoute(ctx, &r); err != nil {
+		return Plan{}, err
 	}
 	plan := Plan{Kind: r.Terms.KindOrDefault(), Rail: cmp.Or(r.Terms.PayeeRail, r.Terms.PayerRail)}
 	if plan.Rail == "" {
@@ -67,8 +65,8 @@ func (s *Service) checkRouted(ctx context.Context, tenantID string, r Request) (
 	return plan, err
 }
 
-// finishRoute takes the routing decisions of [Starter.Start] that need the engine or an account system.
-func (s *Starter) finishRoute(ctx context.Context, r *Request) error {
+// FinishRoute takes the routing decisions of [Starter.Start] that need the engine or an account system.
+func (s *Starter) FinishRoute(ctx context.Context, r *Request) error {
 	if err := s.bypassScheme(ctx, r); err != nil {
 		return err
 	}

@@ -18,10 +18,8 @@ import (
 func (s *Service) numberedRefund(ctx context.Context, e Envelope, original, owner string) (refundSlot, error) {
 	// A payment that a restore has lost may have had legs, and its refunds then had other ids. The check of a numbered refund waits
 	// for the recovery even where the settings expect none.
-	if starter, isHub := s.Engine.(*Starter); isHub {
-		if err := checkRecovered(ctx, restored.NewBarrier(starter), payment.Terms{}); err != nil {
-			return refundSlot{}, err
-		}
+	if err := checkRecovered(ctx, restored.NewBarrier(s.Engine), payment.Terms{}); err != nil {
+		return refundSlot{}, err
 	}
 	given, err := s.numberedRefunds(ctx, e.Tenant.ID, original)
 	if err != nil {

@@ -45,11 +45,12 @@ func (s *Starter) checkStopped(ctx context.Context) error {
 // CheckRecovered returns an [*UnavailableError] while a restore awaits its recovery. Until then an order that the engine lacks may be
 // the repeat of an accepted one, so it can be neither started nor rejected.
 func (s *Service) CheckRecovered(ctx context.Context) error {
-	starter, hasBarrier := s.Engine.(*Starter)
-	if !hasBarrier {
-		return nil
-	}
-	return checkRecovered(ctx, starter.Recovery, payment.Terms{})
+	return s.Engine.CheckRecovered(ctx)
+}
+
+// CheckRecovered implements [Engine].
+func (s *Starter) CheckRecovered(ctx context.Context) error {
+	return checkRecovered(ctx, s.Recovery, payment.Terms{})
 }
 
 // checkSettings rejects a payment while the node's fees, hooks and routes may be outdated. It exempts money that a rail has already

@@ -24,8 +24,11 @@ import (
 
 // Engine is what a [Service] needs of the engine. The server gives it a [Starter].
 type Engine interface {
+	Creator
 	refund.Engine
 	BindShared(ctx context.Context, key sdk.OnceKey, processInstanceKey int64) ([]int64, error)
+	CheckRecovered(ctx context.Context) error
+	FinishRoute(ctx context.Context, r *Request) error
 }
 
 // Service accepts orders. It keeps no state, and is safe for concurrent use.

@@ -131,9 +131,7 @@ func (s *Starter) admit(ctx context.Context, r Request) (sdk.Once, error) {
 		return sdk.Once{}, err
 	}
 	r.Terms.Kind = r.Terms.KindOrDefault()
-	if err := ChooseSystems(s.tenants, &r.Terms); err != nil {
-		return sdk.Once{}, err
-	}
+	ChooseSystems(s.tenants, &r.Terms)
 	if err := s.checkAvailable(r); err != nil {
 		return sdk.Once{}, err
 	}
@@ -248,7 +246,7 @@ type Request struct {
 
 func (r Request) isPayment() bool { return r.Terms.TransactionID != "" }
 
-// Unprepared returns the start for an engine that is no [Starter]. It has no hooks, pins or routing decision.
+// Unprepared returns the start without hooks, pins or a routing decision.
 func (r Request) Unprepared() sdk.Once {
 	if !r.isPayment() {
 		return r.Once
@@ -263,17 +261,18 @@ func (r Request) Unprepared() sdk.Once {
 	return r.Once
 }
 
-// Creator starts instances. The public packages accept any, such as an *sdk.Client, and the server gives them a [Starter].
+// Creator starts instances; a [Starter] is one.
 type Creator interface {
 	CreateOnce(ctx context.Context, once sdk.Once) (sdk.Instance, bool, error)
+	Start(ctx context.Context, r Request) (sdk.Instance, bool, error)
 }
 
-// StartOn starts a payment on an engine, by [Starter.Start] if the engine has that. created is false for a repeated request.
+// StartOn starts a payment, or an instance that moves no money itself. created is false for a repeated request.
 func StartOn(ctx context.Context, engine Creator, r Request) (created bool, err error) {
-	if s, ok := engine.(*Starter); ok && r.isPayment() {
-		_, created, err = s.Start(ctx, r)
-		return created, err
+	if r.isPayment() {
+		_, created, err = engine.Start(ctx, r)
+	} else {
+		_, created, err = engine.CreateOnce(ctx, r.Once)
 	}
-	_, created, err = engine.CreateOnce(ctx, r.Unprepared())
 	return created, err
 }

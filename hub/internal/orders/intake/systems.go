@@ -12,7 +12,7 @@ import (
 )
 
 // ChooseSystems records which of its tenant's account systems has each party, so that no later setting moves an open payment.
-func ChooseSystems(tenants *tenant.Directory, t *payment.Terms) error {
+func ChooseSystems(tenants *tenant.Directory, t *payment.Terms) {
 	payer, _ := tenants.Get(t.Tenant)
 	payee, _ := tenants.Get(t.PayeeTenant)
 	// A refund and a return have the places of their original.
@@ -35,7 +35,6 @@ func ChooseSystems(tenants *tenant.Directory, t *payment.Terms) error {
 			t.PayeeSystem = l.System
 		}
 	}
-	return nil
 }
 
 // checkDefaultSystems rejects a flow without legs if a party is at a further account system, which its workers would find and not credit.

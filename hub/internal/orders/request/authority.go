@@ -15,7 +15,7 @@ import (
 
 // Handlers serve contract.JobTransferStart and contract.JobRefundCheck. The log decides whether a transfer is new, so the job may come
 // any number of times. authority applies the tenants' checks.authorizedStarts. old is nil if the hub has no operations store.
-func Handlers(engine refund.Engine, tenants *tenant.Directory, old *archive.Archive, authority *starts.Service) []sdk.Handler {
+func Handlers(engine Engine, tenants *tenant.Directory, old *archive.Archive, authority *starts.Service) []sdk.Handler {
 	s := starter{engine, tenants, refund.New(engine, tenants, old, time.Now)}
 	start := func(ctx context.Context, job sdk.Job[authorizedInput]) sdk.Outcome[starts.TransferAnswer] {
 		in := job.Variables

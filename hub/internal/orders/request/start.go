@@ -28,8 +28,14 @@ const API = "transfer"
 // scenarioRefund is what schemes call a transfer that gives another one back.
 const scenarioRefund = "REFUND"
 
+// Engine is what the handlers need of the engine; an [intake.Starter] is one.
+type Engine interface {
+	intake.Creator
+	refund.Engine
+}
+
 type starter struct {
-	engine  refund.Engine
+	engine  Engine
 	tenants *tenant.Directory
 	refunds *refund.Service
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/payhub/payhub/engine/gatewaypb"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
+	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/internal/orders/request"
 	"github.com/payhub/payhub/hub/internal/records/refund"
 )
@@ -39,6 +40,10 @@ func (l *log) CreateOnce(_ context.Context, once sdk.Once) (sdk.Instance, bool, 
 	}
 	l.started[once.OnceKey] = once
 	return sdk.Instance{}, !again, nil
+}
+
+func (l *log) Start(ctx context.Context, r intake.Request) (sdk.Instance, bool, error) {
+	return l.CreateOnce(ctx, r.Unprepared())
 }
 
 // AppendJournal finds no journal, as for a payment that was started on data format 1.
