@@ -15,14 +15,14 @@ import (
 func (a *API) describeWithoutLegs(ctx context.Context, key sdk.OnceKey, s intake.Seen, t *Transfer) (err error) {
 	t.Exchange = exchangeOf(s.View.Variables)
 	t.TransferDetails = detailsOf(journal.Translate(s.WithoutLegs, s.Status))
-	t.Refunds, err = legacyRefunds(ctx, a.engine, s.WithoutLegs.Refunds)
+	t.Refunds, err = observedRefunds(ctx, a.engine, s.WithoutLegs.Refunds)
 	if err == nil && key.API == apiRequest {
 		t.Authorization, err = a.passwordWanted(ctx, key.Tenant, key.Key, s.View)
 	}
 	return err
 }
 
-func legacyRefunds(ctx context.Context, engine Engine, refunds []observer.Refund) (states []RefundState, _ error) {
+func observedRefunds(ctx context.Context, engine Engine, refunds []observer.Refund) (states []RefundState, _ error) {
 	for _, r := range refunds {
 		status, err := current.RefundStatus(ctx, engine, r)
 		if errors.Is(err, sdk.ErrNotFound) {

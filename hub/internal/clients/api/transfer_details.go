@@ -67,7 +67,7 @@ func detailsOf(p *payment.Payment) *TransferDetails {
 		Amount: p.Terms.Amount, Payer: PartyRef{p.Terms.Payer}, Payee: PartyRef{p.Terms.Payee}, References: p.ProviderReferences(),
 	}
 	var lines []payment.Line
-	if p.Inferred == nil { // the callers of released flows keep their response, and get no legs that were only inferred
+	if p.Inferred == nil { // callers get no legs that were only inferred
 		lines = p.Statement()
 	}
 	for _, l := range lines {

@@ -27,12 +27,6 @@ func (s *Service) StartRow(ctx context.Context, tenantID string, order contract.
 	return err
 }
 
-// BatchPayment implements [batch.Payments].
-func (s *Service) BatchPayment(tenantID string, order contract.BatchOrder, row contract.BatchRow) (sdk.Once, error) {
-	r, err := s.routeRow(tenantID, order, row)
-	return r.Unprepared(), err
-}
-
 // RowOrder returns the order of a batch's row.
 func RowOrder(owner tenant.Tenant, order contract.BatchOrder, row contract.BatchRow) Order {
 	return Order{

@@ -7,9 +7,9 @@ import (
 	"github.com/payhub/payhub/internal/payment/journal"
 )
 
-// hasLostLegacyStarter is [Service.hasLostStarter] for a reservation of data format 6 or earlier. That names no starter, but its id
-// derives from the id of its action.
-func (s *Service) hasLostLegacyStarter(ctx context.Context, b *Book, r reservation) (bool, error) {
+// hasLostUnnamedStarter is [Service.hasLostStarter] for a reservation of data format 6 or earlier. That names no starter, but its
+// id derives from the id of its action.
+func (s *Service) hasLostUnnamedStarter(ctx context.Context, b *Book, r reservation) (bool, error) {
 	if s.now().Sub(r.at) <= cancelGrace {
 		return false, nil
 	}

@@ -32,7 +32,7 @@ const (
 	apiRequest  = "refund"
 )
 
-// ErrNoLegs means that the tenant was paid by no payment with legs of that id. A payment of a released flow may have it.
+// ErrNoLegs means that the tenant was paid by no payment with legs of that id. A payment of a flow without legs may have it.
 var ErrNoLegs = errors.New("the tenant was paid by no such payment with legs")
 
 // Engine is what refunds need of the engine; *sdk.Client is one.
@@ -73,7 +73,7 @@ func (s *Service) Find(ctx context.Context, tenantID, id string) (*Book, error) 
 
 // find searches the transfers of some payers, the payments that came over a rail, and then the operations store.
 func (s *Service) find(ctx context.Context, tenantID, id string, payers []string) (*Book, error) {
-	released := false
+	withoutLegs := false
 	query := journal.Search{Tenant: tenantID, ID: id, Scope: journal.ScopeReceived, Payers: payers}
 	book, err := journal.Find(query, func(key sdk.OnceKey) (*Book, error) {
 		view, err := s.engine.Lookup(ctx, key)
@@ -84,13 +84,13 @@ func (s *Service) find(ctx context.Context, tenantID, id string, payers []string
 		if p != nil && pays(p, tenantID) {
 			return s.Of(p, view), nil
 		}
-		released = released || p == nil
+		withoutLegs = withoutLegs || p == nil
 		return nil, sdk.ErrNotFound
 	})
 	switch {
 	case !errors.Is(err, sdk.ErrNotFound):
 		return book, err
-	case released:
+	case withoutLegs:
 		return nil, ErrNoLegs
 	}
 	return s.findRecorded(ctx, tenantID, id)

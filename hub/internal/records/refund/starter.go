@@ -29,7 +29,7 @@ func (s *Service) hasLostStarter(ctx context.Context, b *Book, r reservation) (b
 		return false, nil
 	}
 	if r.Starter == nil {
-		return s.hasLostLegacyStarter(ctx, b, r)
+		return s.hasLostUnnamedStarter(ctx, b, r)
 	}
 	view, err := s.engine.Lookup(ctx, *r.Starter)
 	if errors.Is(err, sdk.ErrNotFound) { // It has ended so long ago that it has expired.
