@@ -1,9 +1,7 @@
 package intake_test
 
 import (
-	"context"
 	"errors"
-	"log/slog"
 	"testing"
 
 	"github.com/payhub/payhub/connectors/sdk"
@@ -27,44 +25,13 @@ func startEngine(t *testing.T) *sdk.Client {
 	return client
 }
 
-func TestEveryNodeFollowsTheFirstCertainModel(t *testing.T) {
-	hubtest.Test(t, func(t *testing.T) {
-		client := startEngine(t)
-		for _, step := range []struct {
-			name, tenant                                            string
-			inferred, uncertain, oldFormat, replaced, limited, want bool
-		}{
-			{name: "an older format stores nothing", tenant: "a", oldFormat: true},
-			{name: "an uncertain inference stores nothing", tenant: "a", uncertain: true},
-			{name: "the first certain one is stored", tenant: "a", inferred: true, want: true},
-			{name: "a node with other roles follows", tenant: "a", want: true},
-			{name: "a later copy of the released flow runs", tenant: "a", replaced: true},
-			{name: "but not for a tenant with limits, whose payments it would reject", tenant: "a", replaced: true, limited: true, want: true},
-			{name: "a node without its store follows", tenant: "a", uncertain: true, want: true},
-			{name: "another tenant has its own model", tenant: "b"},
-			{name: "and keeps it", tenant: "b", inferred: true},
-		} {
-			node := intake.Models{
-				Engine: client, Log: slog.New(slog.DiscardHandler),
-				Infer:    func(context.Context, string) (bool, bool) { return step.inferred, !step.uncertain },
-				Replaced: func(context.Context, string) bool { return step.replaced },
-				Stores:   func(context.Context) (bool, error) { return !step.oldFormat, nil },
-			}
-			owner := tenant.Tenant{ID: step.tenant, Scheme: tenant.SchemeLocal, Limited: step.limited}
-			if legs, err := node.HasLegs(t.Context(), owner); legs != step.want || err != nil {
-				t.Errorf("%s: got %t and %v", step.name, legs, err)
-			}
-		}
-	})
-}
-
 func TestOnlyANewSinglePaymentNeedsItsPlaces(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		tenants, err := tenant.Local(contract.PaymentBetweenAccounts, "ledger", dev.PayerBank, dev.PayeeBank)
 		if err != nil {
 			t.Fatal(err)
 		}
-		starter := intake.NewStarter(startEngine(t), tenants, nil, nil)
+		starter := intake.NewStarter(startEngine(t), tenants, nil)
 		down := errors.New("the ledger is down")
 		for _, step := range []struct {
 			name, id                 string
