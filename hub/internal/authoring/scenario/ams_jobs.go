@@ -9,7 +9,7 @@ import (
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
-	"github.com/payhub/payhub/internal/phee/jobs" //lint:ignore SA1019 Flows without legs need these jobs.
+	"github.com/payhub/payhub/internal/phee/jobs"
 )
 
 // amsRequest has the fields of every account system job.

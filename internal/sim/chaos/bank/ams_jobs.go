@@ -3,12 +3,11 @@ package bank
 import (
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/internal/phee/jobs" //lint:ignore SA1019 Flows without legs need these jobs.
+	"github.com/payhub/payhub/internal/phee/jobs"
 )
 
 // amsHandlers serves the ams.* jobs at the bank's ledgers.
 func (b *Bank) amsHandlers() []sdk.Handler {
-	//lint:ignore SA1019 Deployed flows without legs still need these jobs.
 	return jobs.Handlers(func(tenant string) (ams.System, bool) {
 		l, ok := b.ledgers[tenant]
 		return l, ok
