@@ -65,6 +65,10 @@ func decideBatch(ctx context.Context, a *kit.App, verb string, call kit.HTTPCall
 		return batchDecision{}, err
 	case approval.State == contract.ActionStateDone:
 		return batchDecision{Outcome: "approved"}, nil
+	case approval.State == contract.ActionStateRunning:
+		a.Warn("the batch has not started yet: see payhub action show " + approval.Action.ID +
+			". After a restore, an approval waits for payhub backup recover")
+		fallthrough
 	case !approval.State.Final():
 		return batchDecision{Outcome: strings.ToLower(string(approval.State)), ActionID: approval.Action.ID}, nil
 	}
