@@ -16,6 +16,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/authoring/moneytask"
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
+	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/internal/records/deployed"
 	"github.com/payhub/payhub/hub/internal/rules/hooks"
 	"github.com/payhub/payhub/hub/internal/server/access"
@@ -29,8 +30,7 @@ type bindings struct {
 	access  *access.Control
 	tenants *tenant.Directory
 	store   *ops.Store // nil without one
-	// requireBinding is [intake.Starter.RequireBinding].
-	requireBinding func(context.Context, tenant.Tenant, string) error
+	starter *intake.Starter
 	// reloadFailure is why the configuration file's bindings are not in use; nil if they are.
 	reloadFailure atomic.Pointer[string]
 }
@@ -38,7 +38,7 @@ type bindings struct {
 // watchBindings reloads the bindings when the configuration file changes, and reports unusable ones as health warnings.
 func watchBindings(h *Host, tenants *tenant.Directory, store *ops.Store) *bindings {
 	n := h.node
-	b := &bindings{node: n, access: h.listeners.access, tenants: tenants, store: store, requireBinding: h.starter.RequireBinding}
+	b := &bindings{node: n, access: h.listeners.access, tenants: tenants, store: store, starter: h.starter}
 	n.tenants.Store(tenants)
 	n.onActive(func() {
 		for _, t := range tenants.All() { // a restart can change them too
@@ -137,7 +137,7 @@ func (b *bindings) warnings() (list []string) {
 	defer cancel()
 	for _, t := range b.tenants.All() {
 		for _, purpose := range retiredPurposes {
-			if unbound, is := errors.AsType[*hooks.BindingError](b.requireBinding(ctx, t, purpose)); is {
+			if unbound, is := errors.AsType[*hooks.BindingError](b.starter.RequireBinding(ctx, t, purpose)); is {
 				list = append(list, unbound.Reason)
 			}
 		}

@@ -99,7 +99,8 @@ func (f *follower) checkTransition(ctx context.Context, next *Host, allowMove bo
 			wrong = append(wrong, fmt.Errorf("tenant %q would stop paying %q by default: set its defaultPayee", written.ID, before.DefaultPayee))
 		}
 	}
-	for _, warning := range (&bindings{tenants: tenants, store: f.store}).addedWarnings(ctx, current.listWarnings()) {
+	planned := &bindings{tenants: tenants, store: f.store, starter: current.starter}
+	for _, warning := range planned.addedWarnings(ctx, current.listWarnings()) {
 		wrong = append(wrong, errors.New(warning))
 	}
 	return errors.Join(wrong...)

@@ -63,7 +63,7 @@ func explainUnknownScheme(o Order, err error) error {
 	_, undeployed := errors.AsType[*hooks.BindingError](err)
 	template, _ := o.Tenant.FlowFor(tenant.PurposeCollection)
 	byScheme := o.Kind == payment.KindCollection && o.Channel.GSMA == nil && !o.Tenant.HasRail(o.collectsOn())
-	if undeployed && byScheme && strings.Contains(template, "{scheme}") {
+	if undeployed && byScheme && o.Tenant.Binds(tenant.PurposeCollection) && strings.Contains(template, "{scheme}") {
 		return unknownScheme(o.Tenant, err)
 	}
 	return err
