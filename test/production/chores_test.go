@@ -156,7 +156,7 @@ func (s *agedSite) upgrade() {
 
 // loseAndRestore stops the cluster at once after a payment, and deletes every data folder.
 func (s *agedSite) loseAndRestore() {
-	s.upgrade() // The script of the last release counts folders.
+	s.upgrade() // The guide describes this version's restore.
 	steps := readProcedure(s.t)
 	s.stop(s.members...)
 	s.sh("", "rm -r data/node-*")

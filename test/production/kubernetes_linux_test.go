@@ -118,7 +118,7 @@ func (s *helmSite) upgrade(image string) {
 	s.sh(admin, s.guide("Upgrade", 1)[0])
 	s.sh(admin, readCommands(s.t, "upgrade", "Update the installation", 1)[0])
 	s.until(admin, readCommands(s.t, "upgrade", "Raise the data format", 1)[0], "")
-	s.until(admin, "payhub doctor", "advice (hub.tenants.partialRefunds)")
+	s.until(admin, "payhub doctor", "no findings")
 }
 
 func (s *helmSite) scale(nodes, block int) {

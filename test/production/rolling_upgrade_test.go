@@ -14,7 +14,7 @@ import (
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
-const lastRelease = "ef0a629c"
+const lastRelease = "d9c5d79a"
 
 // releasedBinary builds the last release from the history, unless RELEASE_BIN names its binary.
 func releasedBinary(t *testing.T) string {
@@ -46,7 +46,7 @@ func (s *site) awaitExit(id int) {
 	}
 }
 
-// Both versions serve the same payments for a while, and the data format is raised with payments open.
+// Both versions serve the same payments for a while, and any new data format is raised with payments open.
 func TestARollingUpgradeFromTheLastRelease(t *testing.T) {
 	testkit.Torture(t)
 	const pause = 12 * time.Second
