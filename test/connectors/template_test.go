@@ -10,7 +10,7 @@ import (
 	"github.com/payhub/payhub/connectors/http"
 	"github.com/payhub/payhub/connectors/notify"
 	"github.com/payhub/payhub/connectors/sdk/template"
-	"github.com/payhub/payhub/internal/phee/jobs" //lint:ignore SA1019 Flows without legs need these jobs.
+	"github.com/payhub/payhub/internal/phee/jobs"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
@@ -21,7 +21,6 @@ func TestElementTemplatesFitCamundasSchema(t *testing.T) {
 	dir := t.TempDir()
 	example := filepath.Join(root, "connectors/sdk/template/testdata/bank.credit.json")
 	files := []string{example}
-	//lint:ignore SA1019 Deployed flows without legs still need these jobs.
 	handlers := append(jobs.Handlers(nil), http.Handlers(http.Options{})...)
 	handlers = append(handlers, notify.Handlers(notify.Options{Mail: notify.Mail{Host: "localhost"}, WebhookKey: make([]byte, 32)})...)
 	exported := dev.Run(t, nil, "flow", "templates", "--dir", dir)
