@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
-	"net/http/httptest"
 	"path"
 	"strings"
 	"sync"
@@ -12,6 +11,7 @@ import (
 
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/sim/gsmasim"
+	"github.com/payhub/payhub/internal/testkit/retiredflows"
 )
 
 func TestControlsOfTheRelease(t *testing.T) {
@@ -21,20 +21,17 @@ func TestControlsOfTheRelease(t *testing.T) {
 	})
 }
 
-// newControlledClient starts a hub with maker-checker, a GSMA provider, and a rail that is not polled.
+// newControlledClient starts a hub with maker-checker, a GSMA provider with its flow, and a rail that is not polled.
 func newControlledClient(t *testing.T, binary string, format int) *client {
 	c := &client{hub: &hub{t: t, binary: binary, dir: t.TempDir()}, format: format, detail: withValues, rail: &callingRail{}}
 	c.variables = map[string]string{"payer": payer, "payee": payee}
-	serve := func(h http.Handler) string {
-		server := httptest.NewServer(h)
-		t.Cleanup(server.Close)
-		return server.URL
-	}
 	wallets := gsmasim.New()
 	t.Cleanup(wallets.Close)
 	wallets.Open("27713803912", money.Amount{Currency: "USD"})
-	c.start("--data", "data", "--operations.fourEyes", "[refund]", "--hub.tenants", fmt.Sprintf(
-		"[{id: greenbank, gsma: {url: %q}, rails: [{id: acme, kind: http, url: %q, pollEvery: 1h}]}, bluebank]", serve(wallets), serve(c.rail)))
+	const tenants = `[{id: greenbank, gsma: {url: %q}, flows: {gsma-transfer: mobile-gsma-transfer},
+		rails: [{id: acme, kind: http, url: %q, pollEvery: 1h}]}, bluebank]`
+	c.start("--data", "data", "--operations.fourEyes", "[refund]", "--hub.tenants", fmt.Sprintf(tenants, serve(t, wallets), serve(t, c.rail)))
+	c.deployModel(retiredflows.BPMN(retiredflows.GSMATransfer))
 	return c
 }
 

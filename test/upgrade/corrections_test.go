@@ -1,13 +1,8 @@
 package upgrade
 
 import (
-	"encoding/json"
 	"flag"
-	"os"
-	"path/filepath"
 	"testing"
-
-	"github.com/payhub/payhub/test/executable"
 )
 
 // correctionsFormat is the first data format whose release has corrections, receivables and payments that a flow starts.
@@ -32,24 +27,10 @@ func TestCorrectionRoutesOfTheRelease(t *testing.T) {
 	})
 }
 
-// openMishaps starts this build on a copy of the archive, which stays in data format 6. Both rails pay whatever they get.
+// openMishaps starts this build on a copy of the archive. Both rails pay whatever they get.
 func openMishaps(t *testing.T) (*hub, mishaps) {
-	h := &hub{t: t, binary: executable.Path(t), dir: t.TempDir()}
-	tar(t, "-xzf", mishapsArchive, "-C", h.dir)
-	text, err := os.ReadFile(filepath.Join(h.dir, "contents.json"))
-	must(t, err)
-	var m mishaps
-	must(t, json.Unmarshal(text, &m))
+	h, m := unpack[mishaps](t, mishapsArchive)
 	h.useRail("done")
-	h.startWithMishaps("")
-	return h, m
-}
-
-// openRaisedMishaps is like openMishaps, but in the newest data format.
-func openRaisedMishaps(t *testing.T) (*hub, mishaps) {
-	h, m := openMishaps(t)
-	h.raiseFormat()
-	h.process.End(os.Interrupt) // A running hub learns of the format up to a second later.
 	h.startWithMishaps("")
 	return h, m
 }
@@ -59,21 +40,13 @@ func TestCorrectionsAndDebtsOfTheReleaseFinish(t *testing.T) {
 		writeMishaps(t, *mishapsBy)
 	}
 	t.Parallel()
-	for name, open := range map[string]func(*testing.T) (*hub, mishaps){
-		"in their own format":  openMishaps,
-		"in the newest format": openRaisedMishaps,
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			h, m := open(t)
-			h.finishCorrections(m)
-			h.finishReceivable(m.Cases["debtor"])
-			h.finishSweep(m.Cases["swept"])
-			h.finishSuspense(m)
-			if n := h.outside.sends.Load(); n > 0 {
-				t.Errorf("%d operations were sent to a rail again", n)
-			}
-		})
+	h, m := openMishaps(t)
+	h.finishCorrections(m)
+	h.finishReceivable(m.Cases["debtor"])
+	h.finishSweep(m.Cases["swept"])
+	h.finishSuspense(m)
+	if n := h.outside.sends.Load(); n > 0 {
+		t.Errorf("%d operations were sent to a rail again", n)
 	}
 }
 

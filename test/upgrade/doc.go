@@ -10,4 +10,5 @@
 // testdata/stranded5.tar.gz has the money that a03b6996 could not put right. The flag -stranded-by records it.
 // testdata/mishaps6.tar.gz has the corrections, debts and mistakes that a52903fe has stored. The flag -mishaps-by records it.
 // Its cancelled recovery has an exit only ten minutes after the recording.
+// testdata/without-legs8.tar.gz has the hubs that d9c5d79a ran on flows without legs. The flag -without-legs-by records it.
 package upgrade

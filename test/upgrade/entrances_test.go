@@ -33,10 +33,9 @@ func TestEntrancesOfTheRelease(t *testing.T) {
 			for name, s := range map[string]script{
 				"on a new hub":                   {first, formats, e.startNew, e.record},
 				"repeated on the release's data": {repeated, formats, e.startUpgraded, e.record},
-				"repeated in the newest format":  {repeated, formats, e.startRaised, nil},
 			} {
 				t.Run(name, func(t *testing.T) {
-					if *release == "" || s.record == nil {
+					if *release == "" {
 						t.Parallel()
 					}
 					testScript(t, s)
@@ -92,14 +91,6 @@ func (e entrances) startUpgraded(t *testing.T, binary string, format int) *clien
 			t.Errorf("%d operations were sent to the rail again", n)
 		}
 	})
-	return c
-}
-
-func (e entrances) startRaised(t *testing.T, binary string, format int) *client {
-	c := e.startUpgraded(t, binary, format)
-	c.raiseFormat()
-	c.kill() // A running hub learns of the format up to a second later.
-	e.start(c)
 	return c
 }
 

@@ -4,13 +4,9 @@ import (
 	"encoding/json"
 	"flag"
 	"fmt"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/payhub/payhub/test/executable"
 )
 
 // strandedArchive was written by a03b6996. No later release leaves payments in these states, so -release does not record it.
@@ -34,10 +30,7 @@ func writeStranded(t *testing.T, binary string) {
 	})
 	h.kill()
 	s.Fineract = h.outside.lender.commands
-	text, err := json.Marshal(s)
-	must(t, err)
-	must(t, os.WriteFile(filepath.Join(h.dir, "contents.json"), text, 0o600))
-	h.pack(strandedArchive)
+	h.packWith(s, strandedArchive)
 }
 
 func TestStrandedMoneyOfTheReleaseHasAnExit(t *testing.T) {
@@ -45,17 +38,8 @@ func TestStrandedMoneyOfTheReleaseHasAnExit(t *testing.T) {
 		writeStranded(t, *strandedBy)
 	}
 	t.Parallel()
-	h := &hub{t: t, binary: executable.Path(t), dir: t.TempDir()}
-	tar(t, "-xzf", strandedArchive, "-C", h.dir)
-	text, err := os.ReadFile(filepath.Join(h.dir, "contents.json"))
-	must(t, err)
-	var s stranded
-	must(t, json.Unmarshal(text, &s))
+	h, s := unpack[stranded](t, strandedArchive)
 	h.useRail("done").lender = newLender(t, s.OpenedAt, s.Fineract)
-	h.startStranded()
-	h.raiseFormat()
-	// A running hub learns of the format up to a second later. A killed one would leave its reconciliation leased for a minute.
-	h.process.End(os.Interrupt)
 	h.startStranded()
 
 	for _, exit := range []struct {

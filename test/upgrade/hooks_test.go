@@ -1,15 +1,13 @@
 package upgrade
 
 import (
-	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
 )
 
-// runHooks shows that processes work as hooks in a released data format. In format 1, a decision is rejected with the cause until
-// the format is raised.
-func (h *hub) runHooks(c contents) {
+// runHooks shows that processes work as hooks on a release's data. So do decisions, which data format 1 could not store.
+func (h *hub) runHooks(c contents, format int) {
 	const notification = "notification: {process: notify}"
 	h.bindHooks("screening: {process: screen}, fees: {process: tariff}, " + notification)
 	h.start("--data", "data", "--config", "payhub.yaml")
@@ -47,36 +45,16 @@ func (h *hub) runHooks(c contents) {
 	h.awaitGet("/sim/ledgers/greenbank/accounts", `"balance":"0.03"`)
 	h.awaitGet("/sim/ledgers/bluebank/accounts", `"balance":"111.20"`)
 
-	if h.format() > 1 {
+	if format > 1 {
 		return
 	}
-
-	// There is no journal to show that the fee is still to be credited.
-	h.do("PUT", "/sim/faults", `{"faults":[{"kind":"error-5xx","target":"greenbank/credit","share":1}]}`)
-	cancelled := h.pay("cancelled", "2.00")
-	returns("screen", `{"allowed":true}`)
-	returns("tariff", `{"fee":0.07}`)
-	h.awaitGet("/sim/faults", `(?i)"hit": ?[1-9]`)
-	if got := h.send("GET", "/channel/transfer/"+cancelled, ""); !strings.Contains(got, `"transferState":"RESERVED"`) {
-		h.t.Errorf("before the fee is credited: %s", got)
-	}
-	h.do("POST", "/v2/process-instances/"+h.awaitGet("/api/v1/transfers/"+cancelled, `(?i)instanceKey":"?(\d+)`)+"/cancellation", "{}")
-	ends(cancelled, "IN_DOUBT", "fee account")
-	h.do("PUT", "/sim/faults", `{"faults":[]}`)
-
 	h.bindHooks("fees: {decision: fees-and-limits}, " + notification)
 	h.await(`decision .fees-and-limits. is not deployed`, func() string { out, _ := h.try("health"); return out })
-	if got := h.send("POST", "/channel/transfer", transfer("50.00"), "X-CorrelationID", "decided"); !strings.HasPrefix(got, "503") || !strings.Contains(got, "raise-format") {
-		h.t.Errorf("a payment with a decision as its hook: %s", got)
-	}
+	h.expectRefusal("/channel/transfer", transfer("50.00"), "fees-and-limits")
 	tariff, err := filepath.Abs("../../examples/fees-and-limits")
 	must(h.t, err)
-	if out, err := h.try("deploy", tariff); err == nil || !strings.Contains(out, "raise-format") {
-		h.t.Errorf("deploying a decision: %v\n%s", err, out)
-	}
-	h.raiseFormat()
-	h.await("^<nil>", func() string { out, err := h.try("deploy", tariff); return fmt.Sprint(err, out) }) // partitions learn of the format later
-	ends(h.pay("decided", "50.00"), "COMMITTED", `"bearer":"PAYER","amount":{"amount":"0.75"`)
+	h.run("deploy", tariff)
+	ends(h.repeatRefused("50.00"), "COMMITTED", `"bearer":"PAYER","amount":{"amount":"0.75"`)
 }
 
 func (h *hub) bindHooks(hooks string) {

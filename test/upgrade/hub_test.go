@@ -7,7 +7,9 @@ import (
 	"net/http"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -37,7 +39,18 @@ func must(t *testing.T, err error) {
 
 func (h *hub) start(args ...string) {
 	h.t.Helper()
-	c := executable.Command(h.binary, append(executable.Dev("--engine.idempotency.retention", century), args...)...)
+	h.launch(executable.Dev(args...))
+}
+
+// startServer starts a production node on the data of payhub dev. It accepts payments, but no operator's request.
+func (h *hub) startServer(args ...string) {
+	h.t.Helper()
+	h.launch(slices.Concat([]string{"server", "--gateway.security.mode", "none"}, executable.FreePorts(), args))
+}
+
+func (h *hub) launch(args []string) {
+	h.t.Helper()
+	c := executable.Command(h.binary, append(args, "--engine.idempotency.retention", century)...)
 	c.Dir = h.dir
 	if h.outside != nil {
 		c.Env = append(c.Env, "HTTP_PROXY="+h.outside.proxy, "NO_PROXY=", "no_proxy=", "PAYHUB_SECRET_ACME="+railKey)
@@ -87,6 +100,13 @@ func (h *hub) try(args ...string) (string, error) {
 		"PAYHUB_MANAGEMENT_ADDRESS="+h.addresses.Management, "PAYHUB_ADDRESS="+h.addresses.GRPC, "PAYHUB_HTTP_ADDRESS="+h.addresses.HTTP)
 	out, err := c.CombinedOutput()
 	return string(out), err
+}
+
+func (h *hub) deployModel(model []byte) {
+	h.t.Helper()
+	file := filepath.Join(h.t.TempDir(), "model.bpmn")
+	must(h.t, os.WriteFile(file, model, 0o600))
+	h.run("deploy", file)
 }
 
 var managementPath = regexp.MustCompile(`^/(actuator|health|metrics)`)

@@ -81,11 +81,10 @@ func (h *hub) leaveInFlight() map[string]string {
 }
 
 // finishInFlight lets the payments of leaveInFlight finish. Each must move its money once.
-func (h *hub) finishInFlight(ids map[string]string, afterStart func()) {
+func (h *hub) finishInFlight(ids map[string]string, format int) {
 	const accept = `{"accept":true}`
 	rail := h.useRail("done")
 	h.startWithRail("")
-	afterStart()
 	h.complete("approve")
 	h.do("POST", "/channel/transfer/"+ids["confirmation"]+"/consent", accept)
 	h.do("POST", "/channel/transactionRequest/"+ids["request"]+"/consent", accept)
@@ -106,10 +105,9 @@ func (h *hub) finishInFlight(ids map[string]string, afterStart func()) {
 	h.kill()
 
 	h.startWithScheme()
-	if h.format() >= servicesFormat { // The payment has recorded the address of the simulated switch, whose port is new.
+	if format >= servicesFormat { // The payment has recorded the address of the simulated switch, whose port is new.
 		h.do("POST", "/api/v1/places/greenbank/confirm-move", `{"reason":"test","rail":"mojaloop"}`, "X-Operator", "ann")
 	}
-	afterStart()
 	h.do("POST", "/channel/transfer/"+ids["scheme"]+"/consent", accept)
 	h.awaitGet("/channel/transfer/"+ids["scheme"], `"transferState":"COMMITTED"`)
 	h.awaitGet("/sim/ledgers/greenbank/accounts", `"balance":"999.00","held":"0.00"`)

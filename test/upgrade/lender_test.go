@@ -1,10 +1,7 @@
 package upgrade
 
 import (
-	"bytes"
-	"io"
 	"net/http"
-	"net/http/httptest"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -21,13 +18,6 @@ const fineractHost = "fineract.invalid"
 const fineractSetting = `accountSystem: {kind: fineract, url: "http://` + fineractHost + fineractdouble.Root +
 	`", tenant: default, user: u, password: p, paymentTypes: {default: 1, acme: 2, internal: 3}}`
 
-// fineractCommand is a request that may have changed Fineract's books.
-type fineractCommand struct {
-	At                time.Time
-	Method, URL, Body string
-	Header            http.Header
-}
-
 // lender is a simulated Fineract. It keeps nothing on disk, so an archive has the commands that the release has sent to it.
 type lender struct {
 	*fineractdouble.Server
@@ -35,11 +25,11 @@ type lender struct {
 	replayedAt atomic.Pointer[time.Time]
 
 	mu       sync.Mutex
-	commands []fineractCommand
+	commands []recordedRequest
 }
 
 // newLender opens the accounts and three loans of 100.00, and then replays some commands.
-func newLender(t *testing.T, openedAt time.Time, commands []fineractCommand) *lender {
+func newLender(t *testing.T, openedAt time.Time, commands []recordedRequest) *lender {
 	l := &lender{}
 	l.replayedAt.Store(&openedAt)
 	l.Server = fineractdouble.New(fineractdouble.Options{Tenants: []string{"default"}, User: "u", Password: "p", Now: l.now})
@@ -58,10 +48,8 @@ func newLender(t *testing.T, openedAt time.Time, commands []fineractCommand) *le
 		l.OpenLoan("default", number, "Holder", money.Amount{Minor: 100_00, Currency: "USD"})
 	}
 	for _, c := range commands {
-		r := httptest.NewRequest(c.Method, c.URL, bytes.NewBufferString(c.Body))
-		r.Header = c.Header
 		l.replayedAt.Store(&c.At)
-		l.Server.ServeHTTP(httptest.NewRecorder(), r)
+		c.replay(l.Server)
 	}
 	l.replayedAt.Store(nil)
 	return l
@@ -78,9 +66,7 @@ func (l *lender) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if r.Method != http.MethodGet {
-		body, _ := io.ReadAll(r.Body) // Fineract rejects an incomplete body.
-		r.Body = io.NopCloser(bytes.NewReader(body))
-		l.commands = append(l.commands, fineractCommand{time.Now(), r.Method, r.URL.String(), string(body), r.Header.Clone()})
+		l.commands = append(l.commands, recordRequest(r))
 	}
 	l.Server.ServeHTTP(w, r)
 }

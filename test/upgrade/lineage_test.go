@@ -74,9 +74,7 @@ func (h *hub) deployEscrow() {
 	if !found {
 		h.t.Fatal("the example no longer has a timer of three days")
 	}
-	file := filepath.Join(h.t.TempDir(), "escrow.bpmn")
-	must(h.t, os.WriteFile(file, []byte(before+">P36500D<"+after), 0o600))
-	h.run("deploy", file)
+	h.deployModel([]byte(before + ">P36500D<" + after))
 }
 
 // awaitRelease waits until a purchase asks its buyer to release the money, and returns the id of that question.

@@ -4,7 +4,7 @@ import "testing"
 
 func TestMishapsOfTheReleaseHaveAnExit(t *testing.T) {
 	t.Parallel()
-	h, stored := openRaisedMishaps(t)
+	h, stored := openMishaps(t)
 	for _, exit := range []struct {
 		name    string
 		take    func(*hub, mishap)

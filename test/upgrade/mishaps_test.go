@@ -1,7 +1,6 @@
 package upgrade
 
 import (
-	"encoding/json"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -64,11 +63,7 @@ func writeMishaps(t *testing.T, binary string) {
 	leave("flow-waits", h.leaveReversalBehindFlow)
 	h.expectBalance("greenbank", "suspense", "255.00")
 	h.stopArchived()
-
-	text, err := json.Marshal(m)
-	must(t, err)
-	must(t, os.WriteFile(filepath.Join(h.dir, "contents.json"), text, 0o600))
-	h.pack(mishapsArchive)
+	h.packWith(m, mishapsArchive)
 }
 
 // startWithMishaps starts greenbank with two rails. Its further settings begin with a comma.

@@ -1,6 +1,7 @@
 package upgrade
 
 import (
+	"bytes"
 	"fmt"
 	"hash/crc32"
 	"io"
@@ -9,6 +10,8 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+	"testing"
+	"time"
 )
 
 // A release stores the addresses of rails and receivers, and hashes a callback's address. These names stay the same in every run,
@@ -46,9 +49,7 @@ type delivery struct {
 // useRail starts the outside of the hub's next starts.
 func (h *hub) useRail(state string) *outside {
 	h.outside = &outside{state: state}
-	server := httptest.NewServer(h.outside)
-	h.t.Cleanup(server.Close)
-	h.outside.proxy = server.URL
+	h.outside.proxy = serve(h.t, h.outside)
 	return h.outside
 }
 
@@ -75,4 +76,31 @@ func (o *outside) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		}
 		fmt.Fprintf(w, `{"state":%q,"providerReference":"R-%d"}`, o.state, crc32.ChecksumIEEE([]byte(r.URL.Path)))
 	}
+}
+
+// recordedRequest is a request between a release and a simulator. A simulator keeps nothing on disk, so an archive has these instead.
+type recordedRequest struct {
+	At                time.Time
+	Method, URL, Body string
+	Header            http.Header
+}
+
+// recordRequest leaves the request's body readable.
+func recordRequest(r *http.Request) recordedRequest {
+	body, _ := io.ReadAll(r.Body) // Its receiver rejects an incomplete body.
+	r.Body = io.NopCloser(bytes.NewReader(body))
+	return recordedRequest{time.Now(), r.Method, r.URL.String(), string(body), r.Header.Clone()}
+}
+
+func (c recordedRequest) replay(h http.Handler) {
+	r := httptest.NewRequest(c.Method, c.URL, strings.NewReader(c.Body))
+	r.Header = c.Header.Clone()
+	h.ServeHTTP(httptest.NewRecorder(), r)
+}
+
+// serve serves a handler until the test ends, and returns its URL.
+func serve(t *testing.T, h http.Handler) string {
+	server := httptest.NewServer(h)
+	t.Cleanup(server.Close)
+	return server.URL
 }

@@ -8,13 +8,15 @@ import (
 	"os/exec"
 	"path/filepath"
 	"testing"
+
+	"github.com/payhub/payhub/test/executable"
 )
 
 var release = flag.String("release", "", "record the data and the responses of this released binary, then test them")
 
 // releasedFormats are the data formats that have an archive: 1 was written by fda1414, 2 by 8fbb2f5e, 3 by a10c71ce,
-// 4 by 5571df25, 5 by a03b6996, 6 by a52903fe, and 7 by ef0a629c.
-var releasedFormats = []int{1, 2, 3, 4, 5, 6, 7}
+// 4 by 5571df25, 5 by a03b6996, 6 by a52903fe, 7 by ef0a629c, and 8 by d9c5d79a.
+var releasedFormats = []int{1, 2, 3, 4, 5, 6, 7, 8}
 
 func archive(format int) string { return fmt.Sprintf("testdata/format%d.tar.gz", format) }
 
@@ -29,6 +31,7 @@ type contents struct {
 	Payments, Instances, InFlight, Services, Bank map[string]string
 	Job, Incident                                 string
 	Lineage                                       lineage
+	Gift                                          mishap
 }
 
 // amounts are those of the payments. Each has its own digit, so a balance shows which were booked how often.
@@ -86,11 +89,28 @@ func writeArchive(t *testing.T, binary string) {
 	if format >= lineageFormat {
 		c.Lineage = h.leaveLineage()
 	}
+	if format >= grantsFormat {
+		c.Gift = h.leaveGift()
+	}
+	h.packWith(c, archive(format))
+}
 
-	text, err := json.Marshal(c)
+// packWith writes the hub's folder to an archive, with a value that names its contents.
+func (h *hub) packWith(contents any, file string) {
+	text, err := json.Marshal(contents)
+	must(h.t, err)
+	must(h.t, os.WriteFile(filepath.Join(h.dir, "contents.json"), text, 0o600))
+	h.pack(file)
+}
+
+// unpack returns a hub of this build that has not started, on a copy of an archive. It also returns the value of packWith.
+func unpack[Contents any](t *testing.T, file string) (h *hub, c Contents) {
+	h = &hub{t: t, binary: executable.Path(t), dir: t.TempDir()}
+	tar(t, "-xzf", file, "-C", h.dir)
+	text, err := os.ReadFile(filepath.Join(h.dir, "contents.json"))
 	must(t, err)
-	must(t, os.WriteFile(filepath.Join(h.dir, "contents.json"), text, 0o600))
-	h.pack(archive(format))
+	must(t, json.Unmarshal(text, &c))
+	return h, c
 }
 
 // pack writes the hub's folder to an archive.

@@ -28,8 +28,7 @@ type script struct {
 	recording string
 	formats   []int
 	start     func(t *testing.T, binary string, format int) *client
-	// record is nil if another script writes the recording.
-	record func(*client) []exchange
+	record    func(*client) []exchange
 }
 
 const (
@@ -50,7 +49,7 @@ func TestResponsesOfTheRelease(t *testing.T) {
 }
 
 func testScript(t *testing.T, s script) {
-	if *release != "" && s.record != nil {
+	if *release != "" {
 		writeResponses(t, s, *release)
 	}
 	binary := executable.Path(t)

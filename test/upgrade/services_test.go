@@ -125,10 +125,9 @@ func (h *hub) breakOf(row string) string {
 }
 
 // finishServices lets the work of leaveServices finish. Each payment must move its money once.
-func (h *hub) finishServices(ids map[string]string, afterStart func()) {
+func (h *hub) finishServices(ids map[string]string) {
 	rail := h.useRail("done")
 	h.startWithServices()
-	afterStart()
 	h.do("POST", "/v1/payments/"+ids["confirmation"]+"/confirm", "{}")
 	h.do("POST", "/api/v1/batches/"+ids["held"]+"/approve", `{"reason":"test"}`, "X-Operator", "ann")
 	h.approve(ids["pay draft"])

@@ -12,7 +12,7 @@ type stranded struct {
 	Payments map[string]string
 	// OpenedAt is the time of the recording.
 	OpenedAt time.Time
-	Fineract []fineractCommand
+	Fineract []recordedRequest
 }
 
 // startStranded starts greenbank and bluebank in a Mojaloop scheme, and a lender whose payouts are changed into shillings.

@@ -1,10 +1,7 @@
 package upgrade
 
 import (
-	"encoding/json"
 	"fmt"
-	"os"
-	"path/filepath"
 	"regexp"
 	"strconv"
 	"strings"
@@ -13,49 +10,50 @@ import (
 	"github.com/payhub/payhub/engine/dataformat"
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/internal/payment"
-	"github.com/payhub/payhub/internal/testkit"
-	"github.com/payhub/payhub/test/executable"
 )
 
 func TestDataOfTheRelease(t *testing.T) {
 	if *release != "" {
 		writeArchive(t, *release)
 	}
-	binary := executable.Path(t)
 	for _, format := range releasedFormats {
 		t.Run(fmt.Sprint("format ", format), func(t *testing.T) {
 			t.Parallel()
-			testArchive(t, binary, format)
+			testArchive(t, format)
 		})
 	}
 }
 
-func testArchive(t *testing.T, binary string, format int) {
+func TestTheFirstFormatRisesToThatOfANewHub(t *testing.T) {
+	t.Parallel()
+	h, _ := unpack[contents](t, archive(1))
+	h.start(auditing...)
+	if got, want := h.format(), formatOf(t, h.binary); got != want {
+		t.Errorf("the hub reports data format %d, and a new one %d", got, want)
+	}
+}
+
+func testArchive(t *testing.T, format int) {
 	tests := map[string]func(*hub, contents){
-		"finishes in its own format": func(h *hub, c contents) {
+		"finishes": func(h *hub, c contents) {
 			h.start(auditing...)
+			h.expectRaised()
 			h.finishAll(c)
 			h.checkUpgradedFlows()
-			h.checkRules("before-raise", format)
-			if got := h.format(); got != format {
-				h.t.Errorf("the hub writes format %d before raise-format, want %d", got, format)
+			if format >= legsFormat {
+				h.checkRules(c.Payments["running"], releasedRules[format])
 			}
-			h.raiseFormat()
 			h.kill()
 			h.start(auditing...)
-			h.checkRules("after-raise", dataformat.Known().Newest)
+			h.checkRules(h.pay("after-restart", "0.50"), payment.CurrentRules)
 			h.verifyAudit()
 		},
-		"finishes in the newest format": func(h *hub, c contents) {
-			h.start(auditing...)
-			h.raiseFormat()
-			h.finishAll(c)
-		},
-		"runs hooks in its own format": (*hub).runHooks,
+		"runs hooks": func(h *hub, c contents) { h.runHooks(c, format) },
 		"is restored from its backup and its stream": func(h *hub, c contents) {
 			h.run("backup", "restore", "--from", "backups", "--backup", "1", "--data", "restored", "--old-data", "data")
 			h.run("operations", "rebuild", "audit", "--data", "data", "--from", "backups", "--backup", "1", "--store", "restored/operations.db")
 			h.start("--data", "restored")
+			h.expectRaised()
 			listed := `"state":"COMMITTED"`
 			if format >= legsFormat { // The recorded stream has the default filter, which leaves the journals out.
 				listed = "lacks this payment's journal"
@@ -67,22 +65,19 @@ func testArchive(t *testing.T, binary string, format int) {
 		},
 	}
 	if format >= legsFormat {
-		tests["finishes every kind in its own format"] = func(h *hub, c contents) { h.finishInFlight(c.InFlight, func() {}) }
-		tests["finishes every kind in the newest format"] = func(h *hub, c contents) { h.finishInFlight(c.InFlight, h.raiseFormat) }
+		tests["finishes every kind"] = func(h *hub, c contents) { h.finishInFlight(c.InFlight, format) }
 	}
 	if format >= servicesFormat {
-		tests["finishes the services' work in its own format"] = func(h *hub, c contents) { h.finishServices(c.Services, func() {}) }
-		tests["finishes the services' work in the newest format"] = func(h *hub, c contents) { h.finishServices(c.Services, h.raiseFormat) }
+		tests["finishes the services' work"] = func(h *hub, c contents) { h.finishServices(c.Services) }
 	}
 	if format >= bankFormat {
-		tests["finishes a submission in its own format"] = func(h *hub, c contents) { h.finishSubmission(c.Bank, func() {}) }
-		tests["finishes a submission in the newest format"] = func(h *hub, c contents) { h.finishSubmission(c.Bank, h.raiseFormat) }
+		tests["finishes a submission"] = func(h *hub, c contents) { h.finishSubmission(c.Bank, h.expectRaised) }
 		tests["is restored from its archive"] = func(h *hub, c contents) {
 			h.restoreFromArchive()
 			h.finishSubmission(c.Bank, h.recover)
 		}
 		tests["is restored from an archive that both versions have written"] = func(h *hub, c contents) {
-			h.finishSubmission(c.Bank, func() {})
+			h.finishSubmission(c.Bank, h.expectRaised)
 			h.stopArchived()
 			h.loseStore() // A running hub deletes the savepoint of an old backup.
 			h.restoreFromArchive()
@@ -92,23 +87,16 @@ func testArchive(t *testing.T, binary string, format int) {
 		}
 	}
 	if format >= lineageFormat {
-		tests["finishes the lineages in its own format"] = func(h *hub, c contents) { h.finishLineage(c.Lineage, func() {}) }
-		tests["finishes the lineages in the newest format"] = func(h *hub, c contents) { h.finishLineage(c.Lineage, h.raiseFormat) }
+		tests["finishes the lineages"] = func(h *hub, c contents) { h.finishLineage(c.Lineage, h.expectRaised) }
 		tests["is restored from a chain of backups"] = func(h *hub, c contents) { h.restoreFromChain(c.Lineage) }
 	}
+	if format >= grantsFormat {
+		tests["finishes a gift under a named grant"] = func(h *hub, c contents) { h.finishGift(c.Gift) }
+	}
 	for name, test := range tests {
-		if format == dataformat.Known().Newest && strings.HasSuffix(name, "in the newest format") {
-			continue // Its own format is the newest, so another test does the same.
-		}
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			h := &hub{t: t, binary: binary, dir: t.TempDir()}
-			tar(t, "-xzf", archive(format), "-C", h.dir)
-			text, err := os.ReadFile(filepath.Join(h.dir, "contents.json"))
-			must(t, err)
-			var c contents
-			must(t, json.Unmarshal(text, &c))
-			test(h, c)
+			test(unpack[contents](t, archive(format)))
 		})
 	}
 }
@@ -121,12 +109,11 @@ func (h *hub) format() int {
 	return format
 }
 
-func (h *hub) raiseFormat() {
-	newest := dataformat.Known().Newest
-	if h.format() < newest {
-		h.run("cluster", "raise-format")
+// expectRaised checks that the node writes the newest data format, although no operator has raised it.
+func (h *hub) expectRaised() {
+	if got, want := h.format(), dataformat.Known().Newest; got != want {
+		h.t.Errorf("the hub writes data format %d, want %d", got, want)
 	}
-	testkit.Eventually(h.t, fmt.Sprint("the hub writes data format ", newest), func() bool { return h.format() == newest })
 }
 
 // checkUpgradedFlows checks that no built-in flow of the release was taken for a user's version.
@@ -138,16 +125,11 @@ func (h *hub) checkUpgradedFlows() {
 	}
 }
 
-// releasedRules has the rules version of the payments that start on each released data format.
-var releasedRules = map[int]int{1: 0, 2: 0, 3: 0, 4: 1, 5: 2, 6: 3, 7: 3}
+// releasedRules has the rules version of the payments with legs that each data format's release has started.
+var releasedRules = map[int]payment.RulesVersion{3: 0, 4: 1, 5: 2, 6: 3, 7: 3, 8: 4}
 
-// checkRules makes a payment, and checks that its terms have the rules that every node of a data format knows.
-func (h *hub) checkRules(key string, format int) {
-	want, released := releasedRules[format]
-	if !released {
-		want = int(payment.CurrentRules)
-	}
-	id := h.pay(key, "0.50")
+// checkRules waits until a payment has committed, and checks the rules version of its terms.
+func (h *hub) checkRules(id string, want payment.RulesVersion) {
 	h.awaitGet("/api/v1/transfers/"+id, `"state":"COMMITTED"`)
 	record := h.do("GET", "/api/v1/transfers/"+id+"/record", "")
 	got := 0
@@ -156,8 +138,8 @@ func (h *hub) checkRules(key string, format int) {
 	} else if strings.Contains(record, "checkPostings") {
 		got = 1
 	}
-	if got != want {
-		h.t.Errorf("the payment %s has the rules version %d, want %d: %s", key, got, want, record)
+	if got != int(want) {
+		h.t.Errorf("the payment %s has the rules version %d, want %d: %s", id, got, want, record)
 	}
 }
 
