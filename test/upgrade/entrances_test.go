@@ -4,9 +4,11 @@ import (
 	"encoding/json"
 	"fmt"
 	"regexp"
+	"strings"
 	"testing"
 
 	"github.com/payhub/payhub/flows"
+	"github.com/payhub/payhub/internal/testkit/retiredflows"
 )
 
 // servicesFormat is the first data format whose release has /v1, webhooks, returns, bookings and applied settings.
@@ -73,11 +75,14 @@ func (e entrances) start(c *client, args ...string) {
 	c.start(append(args, "--data", "data", "--hub.tenants", e.tenants, "--hub.callbackProxy", c.outside.proxy)...)
 }
 
-// startNew starts an empty hub that exports its idempotency keys.
+// startNew starts an empty hub that exports its idempotency keys. It binds the flow that each release's payhub dev ran for a GSMA
+// transfer, which would otherwise go to the rail.
 func (e entrances) startNew(t *testing.T, binary string, format int) *client {
 	c := e.client(t, binary, format)
 	c.variables["stream"] = "keys"
+	e.tenants = strings.Replace(e.tenants, railSetting, railSetting+", flows: {gsma-transfer: mobile-gsma-transfer}", 1)
 	e.start(c, "--mask.mode", "off", "--exporters", "[{kind: file, dir: keys, filter: {records: [command], include: [CREATED_ONCE]}}]")
+	c.deployModel(retiredflows.BPMN(retiredflows.GSMATransfer))
 	return c
 }
 
