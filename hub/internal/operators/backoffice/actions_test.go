@@ -283,7 +283,8 @@ func TestEveryEndpointAsksTheGate(t *testing.T) {
 				want, known = backoffice.Read, true
 			}
 			asked = nil
-			if got := d.call(method, concrete(path), because); got.status != http.StatusForbidden || !slices.Equal(asked, []backoffice.Permission{want}) || !known {
+			got := d.call(method, concrete(path), because)
+			if got.status != http.StatusForbidden || !slices.Equal(asked, []backoffice.Permission{want}) || !known {
 				t.Errorf("%s answers %d after asking for %q, and should ask for %q", endpoint, got.status, asked, want)
 			}
 			delete(acts, endpoint)

@@ -22,7 +22,9 @@ func (d *desk) withTransfers(instance int64, passed []string, at ...string) {
 	position := int64(27 + len(d.engine.payments)) // 30 after the first three
 	c := ops.NewChanges(1, position)
 	c.Progress = ops.Progress{Position: position + 1, Timestamp: 3000}
-	c.Definitions = []ops.Definition{{Key: 8, ProcessID: "local-transfer", Version: 1, ResourceName: "local-transfer.bpmn", DeployedAt: 1, XML: model}}
+	c.Definitions = []ops.Definition{
+		{Key: 8, ProcessID: "local-transfer", Version: 1, ResourceName: "local-transfer.bpmn", DeployedAt: 1, XML: model},
+	}
 	change := &ops.InstanceChange{New: &ops.Instance{Key: instance, ProcessID: "local-transfer", Version: 1, DefinitionKey: 8, StartedAt: 1}}
 	key := instance + 1
 	for _, step := range append(slices.Clone(passed), at...) {
