@@ -40,14 +40,14 @@ type Dependencies struct {
 	// Keys lists the payment clients' keys by tenant, client and expiry. It may be nil.
 	Keys func(context.Context) ([]apikeys.Listed, error)
 	// Batches may be nil. With it, Keys or Overdue, Now is required.
-	Batches BatchEngine
+	Batches batch.Engine
 	Now     func() time.Time
 }
 
 // Board reads the list of work. A caller sees what the tenants and the access of its context allow. It is safe for concurrent use.
 type Board struct {
 	store      *ops.Store
-	batches    BatchEngine
+	batches    batch.Engine
 	log        *slog.Logger
 	sources    []source
 	lastCounts atomic.Pointer[[]Count]

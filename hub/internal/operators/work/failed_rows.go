@@ -18,12 +18,6 @@ import (
 	"github.com/payhub/payhub/internal/payment"
 )
 
-// BatchEngine is what the list needs of the engine for batches.
-type BatchEngine interface {
-	batch.Engine
-	register.Engine
-}
-
 const (
 	// failedRowsWindow is how long after its start a batch is listed. It keeps the history of a hub out of the list.
 	failedRowsWindow = 7 * 24 * time.Hour
@@ -123,7 +117,7 @@ func (f *failedBatches) openRows(ctx context.Context, b failedBatch) (_ []batch.
 	return b.open, nil
 }
 
-func readOpenRows(ctx context.Context, engine BatchEngine, tenant, id string) ([]batch.FailedRow, error) {
+func readOpenRows(ctx context.Context, engine batch.Engine, tenant, id string) ([]batch.FailedRow, error) {
 	entries, err := dismissals(engine, tenant, id).Read(ctx)
 	if err != nil || slices.ContainsFunc(entries, func(e sdk.JournalEntry) bool { return e.Name == entryDismissed }) {
 		return nil, err
