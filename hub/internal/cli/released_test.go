@@ -43,13 +43,16 @@ func changelogNames(t *testing.T, name string) bool {
 }
 
 // surfaceName returns the name by which the changelog retires a line of the surface: `payhub batch list`, `payhub batch list --all`
-// or `hub.key`.
+// or `hub.key`. The flag of a setting goes by the setting's name.
 func surfaceName(line string) string {
 	words := strings.Fields(line)
 	switch words[0] {
 	case "command":
 		return strings.Join(words[1:], " ")
 	case "flag":
+		if name := words[len(words)-2]; strings.Contains(name, ".") {
+			return strings.TrimPrefix(name, "--")
+		}
 		return strings.Join(words[1:len(words)-1], " ")
 	}
 	return words[1]
@@ -68,8 +71,8 @@ func TestReleasedCommandsFlagsAndSettingsExistOrAreInTheChangelog(t *testing.T) 
 	}
 	for _, line := range baseline(t, releasedSurface) {
 		name := surfaceName(line)
-		command, _, _ := strings.Cut(name, " --")
-		wentWithCommand := command != name && !slices.Contains(today, "command "+command)
+		command, _, isFlag := strings.Cut(strings.TrimPrefix(line, "flag "), " --")
+		wentWithCommand := isFlag && !slices.Contains(today, "command "+command)
 		if !slices.Contains(today, line) && !wentWithCommand && !changelogNames(t, name) {
 			t.Errorf("removed or changed since the release, and CHANGELOG.md does not name `%s`: %s", name, line)
 		}
