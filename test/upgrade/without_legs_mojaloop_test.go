@@ -165,12 +165,18 @@ func (h *hub) finishMojaloop(m mojaloopPayments) {
 	h.awaitState(m.IDs["reserved"], "COMMITTED", asBluebank...)
 	h.expectBooks("957.00", "21.00")
 
-	h.awaitState(h.begin("refund", "/channel/transfer/"+m.IDs["refunded"]+"/refund", "{}", asBluebank...), "COMMITTED", asBluebank...)
+	refund := h.begin("refund", "/channel/transfer/"+m.IDs["refunded"]+"/refund", "{}", asBluebank...)
+	h.awaitState(refund, "COMMITTED", asBluebank...)
 	h.expectBooks("958.00", "20.00")
 
 	h.awaitState(h.pay("new", "64.00"), "COMMITTED") // No flow was changed, so the tenant needs no binding.
 	h.expectBooks("894.00", "84.00")
-	h.expectNothingOpen()
+	h.expectAllEnded()
+	// greenbank has credited the refund. Its original has no legs to record that on, so an operator is told.
+	exceptions := h.awaitGet("/api/v1/inbox?open=true", "reports returned for payment "+refund)
+	if strings.Count(exceptions, `"open":true`) != 1 {
+		h.t.Errorf("want only the exception about the refund: %s", exceptions)
+	}
 	if transfers := s.Transfers(); len(transfers) != 4 {
 		h.t.Errorf("the switch has %+v, want the unsent payment, the conversion, the refund and the new payment", transfers)
 	}

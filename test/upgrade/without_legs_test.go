@@ -73,11 +73,17 @@ func (h *hub) expectBooks(green, blue string) {
 // expectNothingOpen waits until every payment has ended, and nothing waits for an operator.
 func (h *hub) expectNothingOpen() {
 	h.t.Helper()
+	h.expectAllEnded()
+	h.awaitGet("/api/v1/inbox?open=true", `"items":\[\]`)
+}
+
+// expectAllEnded waits until every payment has ended, without an incident.
+func (h *hub) expectAllEnded() {
+	h.t.Helper()
 	for _, state := range []string{"RECEIVED", "RESERVED", "IN_DOUBT"} {
 		h.awaitGet("/api/v1/transfers?state="+state, `"items":\[\]`)
 	}
 	h.awaitGet("/api/v1/incidents", `"items":\[\]`)
-	h.awaitGet("/api/v1/inbox?open=true", `"items":\[\]`)
 }
 
 // expectRefusal sends a new payment once. The response must be 503, and name the fix.
