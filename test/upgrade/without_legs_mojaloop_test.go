@@ -165,20 +165,20 @@ func (h *hub) finishMojaloop(m mojaloopPayments) {
 	h.awaitState(m.IDs["reserved"], "COMMITTED", asBluebank...)
 	h.expectBooks("957.00", "21.00")
 
-	refund := h.begin("refund", "/channel/transfer/"+m.IDs["refunded"]+"/refund", "{}", asBluebank...)
-	h.awaitState(refund, "COMMITTED", asBluebank...)
+	h.awaitState(h.begin("refund", "/channel/transfer/"+m.IDs["refunded"]+"/refund", "{}", asBluebank...), "COMMITTED", asBluebank...)
 	h.expectBooks("958.00", "20.00")
 
 	h.awaitState(h.pay("new", "64.00"), "COMMITTED") // No flow was changed, so the tenant needs no binding.
 	h.expectBooks("894.00", "84.00")
 	h.expectAllEnded()
+	transfers := s.Transfers()
+	if len(transfers) != 4 {
+		h.t.Fatalf("the switch has %+v, want the unsent payment, the conversion, the refund and the new payment", transfers)
+	}
 	// greenbank has credited the refund. Its original has no legs to record that on, so an operator is told.
-	exceptions := h.awaitGet("/api/v1/inbox?open=true", "reports returned for payment "+refund)
+	exceptions := h.awaitGet("/api/v1/inbox?open=true", "reports returned for payment "+transfers[2].ID)
 	if strings.Count(exceptions, `"open":true`) != 1 {
 		h.t.Errorf("want only the exception about the refund: %s", exceptions)
-	}
-	if transfers := s.Transfers(); len(transfers) != 4 {
-		h.t.Errorf("the switch has %+v, want the unsent payment, the conversion, the refund and the new payment", transfers)
 	}
 	if accounts, _ := s.Accounts("pinkbank"); accounts[1].Balance.Decimal() != "4000.00" {
 		h.t.Errorf("pinkbank has %+v, want 4000.00 KES", accounts)
