@@ -39,7 +39,7 @@ func Hunt(program, tree string, seeds, atOnce int) (Found, error) {
 	for from := 1; from <= seeds; from += atOnce {
 		n := min(atOnce, seeds-from+1)
 		command := exec.Command(program, "-test.run", "^TestVolume$", "-test.timeout", patience, "-hasty", "-from", strconv.Itoa(from), "-seeds", strconv.Itoa(n))
-		command.Dir = filepath.Join(tree, "engine", "sim")
+		command.Dir = filepath.Join(tree, "engine", "internal", "sim")
 		out, err := command.CombinedOutput()
 		if err == nil {
 			continue
