@@ -23,7 +23,7 @@ type Evidence struct {
 	HoldIfLikeRow bool `json:"holdIfLikeRow,omitempty"`
 	// BeforeRecords is true if no operations store keeps the payments of the time at which the money was paid.
 	BeforeRecords bool `json:"beforeRecords,omitempty"`
-	// RefundedTransfer is the scheme's id of the payout that the sender of an incoming transfer says it refunds. It needs data format 6.
+	// RefundedTransfer is the scheme's id of the payout that the sender of an incoming transfer says it refunds.
 	RefundedTransfer string `json:"refundedTransferId,omitempty"`
 }
 

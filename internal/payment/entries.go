@@ -77,7 +77,7 @@ type Debts struct {
 	Stands bool `json:"stands,omitempty"`
 	// Uncovered is the part of a late refund that its account no longer has. It becomes a receivable.
 	Uncovered money.Amount `json:"uncovered,omitzero"`
-	// UncoveredShares has the same for its further debits, by their ids. It needs data format 7.
+	// UncoveredShares has the same for its further debits, by their ids.
 	UncoveredShares map[string]money.Amount `json:"uncoveredShares,omitempty"`
 }
 

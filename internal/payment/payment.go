@@ -42,7 +42,7 @@ type Payment struct {
 	// Claims has one result for each receipt that the payer's money has had.
 	Claims []Claim `json:"claims,omitempty"`
 
-	// Inferred is set only for a payment of a released flow, whose legs and operations are a translation.
+	// Inferred is set only for a payment of a flow without legs, whose legs and operations are a translation.
 	Inferred *Inferred `json:"inferred,omitempty"`
 }
 

@@ -37,9 +37,9 @@ type Refund struct {
 	Undoes bool `json:"undoes,omitempty"`
 	// Owed is true for a correction that does not debit the account, which has spent the money. The account owes it as a receivable.
 	Owed bool `json:"owed,omitempty"`
-	// Cancels is true for an undo that also ends the debts among its Parts, and credits no account for them. It needs data format 7.
+	// Cancels is true for an undo that also ends the debts among its Parts, and credits no account for them.
 	Cancels bool `json:"cancels,omitempty"`
-	// Due is true for a correction that gives a payer the fee of a rejected payout. It cannot fail, and needs data format 7.
+	// Due is true for a correction that gives a payer the fee of a rejected payout. It cannot fail.
 	Due bool `json:"due,omitempty"`
 	// ByRail is true for a rail's reversal, which also returns its share of the payee's fees. Followed is what a draw takes from
 	// later holders.
@@ -54,12 +54,10 @@ type Refund struct {
 // BlockedByExcess begins the reason why a refund waits that was ABORTED, made room for another one, and was then paid out by its rail.
 const BlockedByExcess = "the rail rejected this refund and executed it later"
 
-const refundsPayment = ". It refunds the payment "
-
 // ExcessReason is [BlockedByExcess] with the payments that the operator has to compare.
 func ExcessReason(original string, others []string) string {
 	reason := BlockedByExcess + ", after other payments had taken its money. Undo those that were mistakes, and then decide retry" +
-		refundsPayment + original
+		". It refunds the payment " + original
 	if len(others) == 0 {
 		return reason
 	}

@@ -17,7 +17,7 @@ type Relink struct {
 	Booking  string `json:"booking"`
 	To       string `json:"to"`
 	// Alone is true for one of the two without the other: an operator's undo, or the booking of a return that was undone before. It changes
-	// the rail's position, and needs data format 7.
+	// the rail's position.
 	Alone bool `json:"alone,omitempty"`
 }
 

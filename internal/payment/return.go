@@ -32,7 +32,7 @@ type Return struct {
 	AlsoByRail bool `json:"alsoByRail,omitempty"`
 	// Shown has the accounts whose debit its action has shown, one on each line. Its key is one that exports mask.
 	Shown string `json:"shownAccountNumber,omitempty"`
-	// Undone has the ids of its bookings that operators have undone, oldest first. It needs data format 7.
+	// Undone has the ids of its bookings that operators have undone, oldest first.
 	Undone []string `json:"undone,omitempty"`
 	// Confirmed is true once an operator has reported an open return again, which settles that it is a return of its own.
 	Confirmed bool `json:"confirmed,omitempty"`

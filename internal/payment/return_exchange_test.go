@@ -43,7 +43,7 @@ func TestTheReturnedRefundOfAnExchangeIsChangedBackAndCanBeRepeated(t *testing.T
 		return executed(t, RefundTerms(p, planned))
 	}
 	refund := refundOf(collection, "refund")
-	back := executed(t, ReturnedPayoutTerms(refund, Return{ID: "X", Operation: Returnable(refund).Reference, Amount: euros}, "return", true))
+	back := executed(t, ReturnedPayoutTerms(refund, Return{ID: "X", Operation: Returnable(refund).Reference, Amount: euros}, "return"))
 	if credit := back.Leg(PayeeLeg); credit.Account != "shop" || credit.Amount != dollars {
 		t.Errorf("the return credits %s to %s", credit.Amount, credit.Account)
 	}

@@ -28,15 +28,14 @@ func BackToPayer(p *Payment) Leg {
 }
 
 // ReturnedPayoutTerms returns the terms of the payment that credits the payer of a payout with what came back. Fees stay where they are.
-// changesBack undoes the payout's exchange, which every node must know.
-func ReturnedPayoutTerms(p *Payment, r Return, id string, changesBack bool) Terms {
+func ReturnedPayoutTerms(p *Payment, r Return, id string) Terms {
 	at := p.PlaceOf(p.Operation(r.Operation))
 	payer, payee := p.Leg(PayerLeg), p.Leg(PayeeLeg)
 	from := Leg{ID: PayerLeg, Side: Debit, Role: RolePayer, Amount: r.Amount, Place: at, Party: payee.Party, Name: payee.Name}
 	to := BackToPayer(p)
 	to.Amount = r.Amount
 	legs := []Leg{from, to}
-	if exchange := undoExchange(p, r.Amount); exchange != nil && changesBack {
+	if exchange := undoExchange(p, r.Amount); exchange != nil {
 		legs[1].Amount = exchange[1].Amount
 		legs = append(legs, exchange...)
 	}

@@ -32,12 +32,11 @@ type Controls struct {
 	OrderedLegs []Leg `json:"orderedLegs,omitempty"`
 	// PaidAt is the provider's time of the money in [Terms.Received], in ms since the epoch; 0 if its report had none.
 	PaidAt int64 `json:"paidAt,omitempty"`
-	// Start is set for a payment that a flow has started. It needs data format 6.
+	// Start is set for a payment that a flow has started.
 	Start *Start `json:"start,omitempty"`
 	// Parent is set for a payment under a named grant, and for one that gives back money of a payment which may have used such a grant.
-	// It needs data format 8.
 	Parent *Parent `json:"parent,omitempty"`
-	// RepeatOf is set for a collection that repeats a failed one. It needs data format 7.
+	// RepeatOf is set for a collection that repeats a failed one.
 	RepeatOf RepeatOf `json:"repeatOf,omitzero"`
 	// Details are for the rail, such as the purpose of a payout or the transfer that a scheme offers.
 	Details json.RawMessage `json:"details,omitempty"`

@@ -8,7 +8,7 @@ import (
 	"github.com/payhub/payhub/flows/contract/money"
 )
 
-// Inferred is what a released flow says about its payment, where that does not follow from legs and operations.
+// Inferred is what a flow without legs says about its payment, where that does not follow from legs and operations.
 type Inferred struct {
 	Status     contract.Status `json:"status"`
 	Fees       []Fee           `json:"fees,omitempty"`

@@ -54,7 +54,7 @@ func (d flowDeployer) awaitOwnStores(ctx context.Context) error {
 // stopBeforeDeployment deploys only the flow that records a stop, and returns once each node knows of that.
 func (d flowDeployer) stopBeforeDeployment(ctx context.Context, found restored.Finding) error {
 	err := restored.Stop(ctx, d.client, found)
-	if register.IsUnsupported(err) {
+	if register.IsUndeployed(err) {
 		all := flows.WithLegs()
 		f := all[slices.IndexFunc(all, func(f flows.Flow) bool { return f.ProcessID == flows.PaymentRecord })]
 		if _, err = d.client.Deploy(ctx, sdk.Resource{Name: flows.BuiltInFolder + f.File, Content: f.BPMN()}); err == nil {

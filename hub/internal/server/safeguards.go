@@ -15,7 +15,6 @@ import (
 	"github.com/payhub/payhub/hub/internal/execution/receipts"
 	"github.com/payhub/payhub/hub/internal/orders/batch"
 	"github.com/payhub/payhub/hub/internal/orders/inbox"
-	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/internal/orders/starts"
 	"github.com/payhub/payhub/hub/internal/records/archive"
 	"github.com/payhub/payhub/hub/internal/records/refund"
@@ -80,15 +79,7 @@ func findRail(h *Host, at payment.Place) (*places.Configured, error) {
 }
 
 func (s safeguards) Recount(ctx context.Context, refund payment.Terms) (string, error) {
-	excess, err := s.host.refunds.Recount(ctx, refund)
-	if excess == "" || err != nil {
-		return "", err
-	}
-	isRaised, err := s.host.Client.WritesFormat(ctx, intake.UndoFormat)
-	if !isRaised {
-		excess = payment.LegacyExcessReason(excess)
-	}
-	return excess, err
+	return s.host.refunds.Recount(ctx, refund)
 }
 
 func (s safeguards) Lacking(ctx context.Context, refund payment.Terms, debit string) (money.Amount, error) {

@@ -100,7 +100,7 @@ func (c *storeComparison) record(ctx context.Context, states enginenode.Exporter
 			continue
 		}
 		err := restored.Stop(ctx, c.client, found)
-		if register.IsUnsupported(err) { // Without the hub's flows nothing is paid, and their deployment records the stop first.
+		if register.IsUndeployed(err) { // Without the hub's flows nothing is paid, and their deployment records the stop first.
 			continue
 		}
 		if err != nil {

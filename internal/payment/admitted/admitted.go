@@ -1,7 +1,7 @@
 // Package admitted tells an account system's adapter that a call belongs to a payment with legs.
 //
 // Package guard keeps registers so that a hold ends once and a reference is used once. Admission already guarantees both for such a
-// payment, so the guard skips its registers. The information travels in the context, because ams.System is a released interface and
+// payment, so the guard skips its registers. The information travels in the context, because sites implement ams.System, and
 // adapters may be wrapped.
 package admitted
 

@@ -1,4 +1,4 @@
-// Package entry converts the engine's journal entries for package payment. Packages journal and legacy are both built on it.
+// Package entry converts the engine's journal entries for package payment. Packages journal and observer are both built on it.
 package entry
 
 import (

@@ -20,7 +20,7 @@ func Entry(e sdk.JournalEntry) payment.Entry { return entry.Convert(e) }
 // Follower folds one journal, entry by entry. The zero value is before the first entry.
 type Follower struct {
 	legs     *payment.Payment
-	released legacyFollower
+	observed observedFollower
 	request  *Request
 }
 
@@ -51,7 +51,7 @@ func (f *Follower) Apply(e sdk.JournalEntry) {
 	if f.request != nil {
 		f.request.Apply(e)
 	}
-	f.released.apply(e)
+	f.observed.apply(e)
 }
 
 // Request is [Request.Payment], and nil for the journal of anything else.
@@ -63,7 +63,7 @@ func (f *Follower) Request() *payment.Payment {
 }
 
 // IsPayment reports whether the journal is that of a payment.
-func (f *Follower) IsPayment() bool { return f.legs != nil || f.released.Payment != nil }
+func (f *Follower) IsPayment() bool { return f.legs != nil || f.observed.Payment != nil }
 
 // HasLegs reports whether the hub executes the payment's legs.
 func (f *Follower) HasLegs() bool { return f.legs != nil }
@@ -73,7 +73,7 @@ func (f *Follower) Length() int32 {
 	if f.legs != nil {
 		return f.legs.History.Length
 	}
-	return f.released.Length
+	return f.observed.Length
 }
 
 // Status is that of a payment.
@@ -81,7 +81,7 @@ func (f *Follower) Status() contract.Status {
 	if f.legs != nil {
 		return f.legs.Status()
 	}
-	return f.released.status()
+	return f.observed.status()
 }
 
 // Payment returns a payment. The caller must not change it.
@@ -89,7 +89,7 @@ func (f *Follower) Payment() *payment.Payment {
 	if f.legs != nil {
 		return f.legs
 	}
-	return Translate(f.released.Payment, f.Status())
+	return Translate(f.observed.Payment, f.Status())
 }
 
 // Idle reports whether no instance writes to a payment's journal, so that further entries are rare.
@@ -97,7 +97,7 @@ func (f *Follower) Idle() bool {
 	if f.legs != nil {
 		return f.legs.Flow.Ended && !f.legs.Flow.Settling
 	}
-	return f.released.Ended || f.released.late != nil
+	return f.observed.Ended || f.observed.late != nil
 }
 
 // IsAside reports whether an entry is a client's that changes no status by itself, such as a refund or a note.

@@ -1,5 +1,5 @@
-// Package journal reads payments from the engine. It is the one entrance to package legacy for the code that serves all payments: a
-// payment of a released flow is translated into legs and operations here, so its readers see one model.
+// Package journal reads payments from the engine. It is the one entrance to package observer for the code that serves all payments: a
+// payment without legs is translated into legs and operations here, so its readers see one model.
 package journal
 
 import (
@@ -11,13 +11,13 @@ import (
 	"github.com/payhub/payhub/internal/payment/entry"
 )
 
-// Read returns a payment by its own journal or variables. What other instances did to a released flow's payment after its end is
+// Read returns a payment by its own journal or variables. What other instances did to a payment without legs after its end is
 // left out; [Load] adds it.
 func Read(view sdk.InstanceView) *payment.Payment {
 	if p := WithLegs(view); p != nil {
 		return p
 	}
-	return readLegacy(view)
+	return readObserved(view)
 }
 
 // Load returns a payment as it is now. tenant and transactionID are those of its idempotency key. A payment with legs costs no
@@ -26,7 +26,7 @@ func Load(ctx context.Context, engine Engine, tenant, transactionID string, view
 	if p := WithLegs(view); p != nil {
 		return p, nil
 	}
-	return loadLegacy(ctx, engine, tenant, transactionID, view)
+	return loadObserved(ctx, engine, tenant, transactionID, view)
 }
 
 // WithLegs returns the payment of an instance whose legs the hub executes, and nil for any other instance.

@@ -13,9 +13,9 @@ import (
 // Engine finds instances by their idempotency keys; *sdk.Client is one.
 type Engine = current.Engine
 
-func readLegacy(view sdk.InstanceView) *payment.Payment {
-	released := observer.Of(view)
-	p := Translate(released, released.Status())
+func readObserved(view sdk.InstanceView) *payment.Payment {
+	observed := observer.Of(view)
+	p := Translate(observed, observed.Status())
 	p.History.AcceptedAt = view.CreatedAt.UnixMilli()
 	if view.Ended && p.Status().State.Final() {
 		p.History.Final, p.History.ChangedAt = p.Status().State, view.EndedAt.UnixMilli()
@@ -23,16 +23,16 @@ func readLegacy(view sdk.InstanceView) *payment.Payment {
 	return p
 }
 
-func loadLegacy(ctx context.Context, engine Engine, tenant, transactionID string, view sdk.InstanceView) (*payment.Payment, error) {
-	released := observer.Of(view)
+func loadObserved(ctx context.Context, engine Engine, tenant, transactionID string, view sdk.InstanceView) (*payment.Payment, error) {
+	observed := observer.Of(view)
 	now, err := current.Status(ctx, engine, tenant, transactionID, view)
 	if err != nil {
 		return nil, err
 	}
 	if now.Charge.Value != "" {
-		released.LateCharge = now.Charge
+		observed.LateCharge = now.Charge
 	}
-	p := Translate(released, now.Status)
+	p := Translate(observed, now.Status)
 	p.History.AcceptedAt = view.CreatedAt.UnixMilli()
 	if view.Ended && now.State.Final() {
 		p.History.Final, p.History.ChangedAt = now.State, view.EndedAt.UnixMilli()
@@ -40,14 +40,14 @@ func loadLegacy(ctx context.Context, engine Engine, tenant, transactionID string
 	return p, nil
 }
 
-// legacyFollower folds the journal of a flow without legs.
-type legacyFollower struct {
+// observedFollower folds the journal of a flow without legs.
+type observedFollower struct {
 	*observer.Payment
 	// late is the status that other instances have given the payment after its end.
 	late *contract.Status
 }
 
-func (f *legacyFollower) apply(e sdk.JournalEntry) {
+func (f *observedFollower) apply(e sdk.JournalEntry) {
 	late, isLate := observer.LateStatusIn(e)
 	switch {
 	case observer.Opens(e):
@@ -63,14 +63,14 @@ func (f *legacyFollower) apply(e sdk.JournalEntry) {
 	}
 }
 
-func (f *legacyFollower) status() contract.Status {
+func (f *observedFollower) status() contract.Status {
 	if f.late != nil {
 		return *f.late
 	}
 	return f.Status()
 }
 
-// IsLate reports whether an entry announces a new status of a released flow's payment after its end.
+// IsLate reports whether an entry announces a new status of a payment without legs after its end.
 func IsLate(e sdk.JournalEntry) bool {
 	_, isLate := observer.LateStatusIn(e)
 	return isLate
@@ -81,10 +81,7 @@ func StatusOfVariables(variables []byte) contract.Status {
 	return observer.FromVariables(variables, true).Status()
 }
 
-// FromVariables translates the payment of a released flow from its root variables. status is what is known of it otherwise.
+// FromVariables translates the payment of a flow without legs from its root variables. status is what is known of it otherwise.
 func FromVariables(variables []byte, ended bool, status contract.Status) *payment.Payment {
 	return Translate(observer.FromVariables(variables, ended), status)
 }
-
-// releasedRequestJournal has the rules that protect the variables of a request.
-func releasedRequestJournal() *sdk.Journal { return observer.RequestJournal() }

@@ -9,7 +9,7 @@ import (
 	"github.com/payhub/payhub/internal/phee/observer"
 )
 
-// outside is the rail of a party that a released flow reached through a scheme or provider. Such a flow does not record which one.
+// outside is the rail of a party that a flow without legs reached through a scheme or provider. Such a flow does not record which one.
 const outside = "scheme"
 
 func translateTerms(t observer.Terms) payment.Terms {
@@ -44,7 +44,7 @@ func principalLegs(t observer.Terms, amount contract.Amount, payerAccount, payee
 	}
 }
 
-// Translate describes the payment of a released flow by legs and operations. Its status stays the one that package legacy infers.
+// Translate describes the payment of a flow without legs by legs and operations. Its status stays the one that package observer infers.
 func Translate(r *observer.Payment, status contract.Status) *payment.Payment {
 	t := r.Terms
 	p := &payment.Payment{

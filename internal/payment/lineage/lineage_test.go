@@ -83,7 +83,7 @@ func TestAReversalDebitsNoHolderThatItsApproverHasNotSeen(t *testing.T) {
 	for shown, want := range map[string]payment.ReturnState{"ann": payment.ReturnOpen, "bob": "", "": ""} {
 		report := w.report(100)
 		report.Shown = shown
-		_, booking, err := w.at(0).PlanReversal(ReversalRequest{Report: report, Follows: true}, partial)
+		_, booking, err := w.at(0).PlanReversal(ReversalRequest{Report: report}, partial)
 		if booking.State != want || err != nil {
 			t.Errorf("after an approver has seen %q: %+v, %v", shown, booking, err)
 		}
@@ -335,14 +335,14 @@ func TestARepaymentIsReversedAfterItsDebtWasCancelled(t *testing.T) {
 	w = w.draw(0, Request{Kind: Correction, Leg: payment.PayeeLeg, Amount: usd(100), Owed: true}, account("bob"))
 	w = w.draw(1, Request{Kind: Undo, Leg: payment.PayeeLeg, Amount: usd(100), MayCancel: true}, account("ann"))
 	loans := Policy{IsLoan: func(l *payment.Leg) bool { return l.Account == "ann" }}
-	planned, _, _ := w.at(0).PlanReversal(ReversalRequest{Report: w.report(100), Follows: true}, loans)
+	planned, _, _ := w.at(0).PlanReversal(ReversalRequest{Report: w.report(100)}, loans)
 	expect(t, "the posting", planned.Postings[payment.PayeeLeg], w[0].Operations[1].Reference)
 }
 
 func TestAReturnedRefundIsNotRepeatedOnceTheRailHasReversedItsMoney(t *testing.T) {
 	w := pay("acme", "ann").draw(0, Request{Kind: Refund, Amount: usd(50)}, payment.Leg{}).giveBack(80)
 	back := payment.Return{ID: "X", Operation: payment.Returnable(w[1]).Reference, Amount: usd(50)}
-	w = w.with(payment.ReturnedPayoutTerms(w[1], back, w.nextID(), true))
+	w = w.with(payment.ReturnedPayoutTerms(w[1], back, w.nextID()))
 	expect(t, "what can be refunded", w.at(3).Most(Request{Kind: Refund}, Policy{Overpaid: w.at(0).Shortfall()}), usd(20))
 }
 
@@ -413,11 +413,11 @@ func TestAReturnedPayoutInSuspenseStaysUnrefundableAfterARecovery(t *testing.T) 
 func TestAReturnedRefundIsUndoneOnceTheReversalThatTookItsMoneyIs(t *testing.T) {
 	w := pay("acme", "ann").draw(0, Request{Kind: Refund, Amount: usd(100)}, payment.Leg{})
 	back := payment.Return{ID: "X", Operation: payment.Returnable(w[1]).Reference, Amount: usd(100)}
-	w = w.with(payment.ReturnedPayoutTerms(w[1], back, w.nextID(), true)).giveBack(100)
-	_, problem := w.at(2).PlanUnbooking("next", true)
+	w = w.with(payment.ReturnedPayoutTerms(w[1], back, w.nextID())).giveBack(100)
+	_, problem := w.at(2).PlanUnbooking("next")
 	expect(t, "the obstacle", strings.HasSuffix(problem, "(3)"), true)
 	w = w.unbook(3)
-	draw, problem := w.at(2).PlanUnbooking(w.nextID(), true)
+	draw, problem := w.at(2).PlanUnbooking(w.nextID())
 	expect(t, "the obstacle after its undo", problem, "")
 	w = w.with(payment.UnbookingTerms(w[2], draw, payment.Relink{Booking: "2", Alone: true}))
 	expect(t, "the account", w.books()["ann"], 0)

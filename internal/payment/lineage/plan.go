@@ -24,7 +24,7 @@ type Request struct {
 	// To is the account that a correction credits. Owed makes its debit a receivable.
 	To   string
 	Owed bool
-	// MayCancel allows [payment.Refund.Cancels], and an undo that is owed or that undoes what was. They need data format 7.
+	// MayCancel allows [payment.Refund.Cancels], and an undo that is owed or that undoes what was. Only an operator's request has it.
 	MayCancel bool
 	// Due makes a correction one that cannot fail.
 	Due bool
@@ -74,7 +74,7 @@ func (l *Lineage) Plan(r Request, policy Policy) (payment.Refund, *payment.Rejec
 	case r.Kind == Supplement:
 		return l.planSupplement(r, wanted)
 	case r.Kind == Assignment && l.mayReserveAsRefund(r):
-		return l.planRefund(wanted, policy) // Every data format knows that form.
+		return l.planRefund(wanted, policy)
 	}
 	wanted.Leg, wanted.Owed, wanted.Due, wanted.ByFlow, wanted.Followed = r.Leg, r.Owed, r.Due, r.Kind == Start, r.From
 	// Money that goes back to the account that it was taken from belongs to the earlier payment again.

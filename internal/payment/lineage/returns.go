@@ -48,12 +48,11 @@ func (l *Lineage) DenialOf(r payment.Return) string {
 	return fmt.Sprintf("the payment %s has booked it, and corrections say that %s of it never came. If it did, undo them", booking.ID(), back)
 }
 
-// PlanUnbooking returns what the payment with an id reserves to undo the booking of a return, or what stands against that. mayCancel
-// allows [payment.Refund.Cancels], without which only one debt can be cancelled.
+// PlanUnbooking returns what the payment with an id reserves to undo the booking of a return, or what stands against that.
 //
 // A debt of which nothing is paid is cancelled. A credit would give its debtor money that it has never paid, and the hub collects nothing
 // from a loan.
-func (l *Lineage) PlanUnbooking(id string, mayCancel bool) (draw payment.Refund, problem string) {
+func (l *Lineage) PlanUnbooking(id string) (draw payment.Refund, problem string) {
 	booking := l.Payment
 	if state := booking.Status().State; state != contract.Committed {
 		return draw, fmt.Sprintf("its booking %s is %s", l.ID(), state)
@@ -74,10 +73,8 @@ func (l *Lineage) PlanUnbooking(id string, mayCancel bool) (draw payment.Refund,
 		case draw.Leg == "":
 			draw = drawOn(owed)
 			draw.Followed = debts
-		case mayCancel:
+		default:
 			draw.Cancels, draw.Parts[owed.ID], draw.Followed = true, owed.Amount.Minor, append(draw.Followed, debts...)
-		case isShortfall:
-			return draw, "its booking " + l.ID() + " has several receivables without a debtor: finish the upgrade first"
 		}
 	}
 	if draw.Leg == "" {
@@ -170,5 +167,5 @@ func (l *Lineage) PlanUndo(id string, original *payment.Payment) (draw payment.R
 	case r.IsByRail(), slices.ContainsFunc(original.Returns, hasItsReceipt):
 		return draw, "the rail has reported it. If it is another payment's, report it there with relink"
 	}
-	return l.PlanUnbooking(id, true)
+	return l.PlanUnbooking(id)
 }

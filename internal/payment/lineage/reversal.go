@@ -16,8 +16,6 @@ type ReversalRequest struct {
 	// ID is that of the payment which will book it.
 	ID     string
 	Report payment.Return
-	// Follows lets the reversal follow its money through corrections, which needs data format 6.
-	Follows bool
 	// AwaitsUnsent lets it wait for a refund that has not reached its rail. Such a refund finds the report, and gives way.
 	AwaitsUnsent bool
 }
@@ -32,17 +30,12 @@ func (l *Lineage) PlanReversal(request ReversalRequest, policy Policy) (payment.
 		return wanted, booking, err
 	}
 	others := l.reserved()
-	if !request.Follows {
-		others = l.reservedLessReturned()
-	}
 	planned, rejection := payment.PlanRefund(l.Payment, wanted, others)
 	switch {
 	case rejection == nil && planned.Parts[payment.PayerLeg] != r.Amount.Minor:
 		return wanted, payment.OpenReturn("%s cannot be divided among the payment's legs", r.Amount), nil
 	case rejection == nil:
-		if request.Follows {
-			planned.Postings = l.postings(planned, policy)
-		}
+		planned.Postings = l.postings(planned, policy)
 		return planned, payment.Booking{}, nil
 	}
 	open := payment.OpenReturn("it cannot be taken from the payee: %s", rejection.Reason)
@@ -54,9 +47,6 @@ func (l *Lineage) PlanReversal(request ReversalRequest, policy Policy) (payment.
 	}
 	if slices.ContainsFunc(l.Draws, Draw.goesOverRail) {
 		open.Problem += ". If the rail has returned one of the refunds, report that return first"
-	}
-	if !request.Follows {
-		return wanted, open, nil
 	}
 	planned, beyond := payment.PlanReversal(l.Payment, wanted, others, r.Amount)
 	if r.Amount.Minor == l.Unreturned().Minor && l.Shortfall() == 0 { // Otherwise the credits also have the money of that receivable.
@@ -159,7 +149,7 @@ func (l *Lineage) takingAll(planned payment.Refund, beyond money.Amount) (paymen
 func (l *Lineage) wantedBy(request ReversalRequest) payment.Refund {
 	p, reported := l.Payment, request.Report.Amount
 	wanted := payment.Refund{
-		TransactionID: request.ID, TransferID: request.ID, Tenant: p.Leg(payment.PayeeLeg).Tenant, Amount: reported, ByRail: request.Follows,
+		TransactionID: request.ID, TransferID: request.ID, Tenant: p.Leg(payment.PayeeLeg).Tenant, Amount: reported, ByRail: true,
 	}
 	// The payer has paid its fees on top of the amount, so a reversal of all that it paid takes those back too.
 	amount, err := money.Parse(p.Terms.Amount.Value, p.Terms.Amount.Currency)

@@ -157,9 +157,9 @@ func (w world) giveBack(minor int64) world {
 		return nil
 	}
 	if w[0].Terms.PayeeRail != "" {
-		return w.with(payment.ReturnedPayoutTerms(w[0], r, w.nextID(), true))
+		return w.with(payment.ReturnedPayoutTerms(w[0], r, w.nextID()))
 	}
-	planned, booking, err := l.PlanReversal(ReversalRequest{ID: w.nextID(), Report: r, Follows: true}, partial)
+	planned, booking, err := l.PlanReversal(ReversalRequest{ID: w.nextID(), Report: r}, partial)
 	if booking.State != "" || err != nil {
 		return nil
 	}

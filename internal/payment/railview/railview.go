@@ -108,7 +108,7 @@ func (s Payments) Find(ctx context.Context, keys ...sdk.OnceKey) (*Payment, erro
 			continue
 		}
 		view, err := s.Engine.Lookup(ctx, key)
-		if !errors.Is(err, sdk.ErrNotFound) && !errors.Is(err, sdk.ErrNotSupported) {
+		if !errors.Is(err, sdk.ErrNotFound) {
 			return Of(view, s.Rail), err
 		}
 	}

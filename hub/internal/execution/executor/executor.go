@@ -142,7 +142,7 @@ func (e *Executor) Execute(ctx context.Context, step contract.Step, journal Jour
 func (e *Executor) deliver(ctx context.Context, step contract.Step, journal Journal, p *payment.Payment) (*delivery, error) {
 	if journal.Step == 0 {
 		return nil, errors.New("this process instance is no payment with legs. Start it through the payment API, " +
-			"on data format 3, and call processes that have money tasks by a static id")
+			"and call processes that have money tasks by a static id")
 	}
 	if p.Unreadable != "" {
 		return nil, errors.New("the payment's journal cannot be read: " + p.Unreadable)

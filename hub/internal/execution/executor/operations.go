@@ -46,7 +46,7 @@ func (d *delivery) runOperations(ctx context.Context, planned []*payment.Operati
 	if err := d.oweRejected(ctx, &report); err != nil {
 		return Verdict{}, err
 	}
-	if err := d.keepSpent(ctx, &report); err != nil {
+	if err := d.keepSpent(&report); err != nil {
 		return Verdict{}, err
 	}
 	if err := d.claimReceipt(ctx); err != nil {

@@ -44,7 +44,7 @@ func (s systemPlace) local(account string) ams.Account {
 func (s systemPlace) call(ctx context.Context) (context.Context, context.CancelFunc) {
 	ctx = admitted.WithCall(ctx, &admitted.Call{Counterparty: s.counterparty()})
 	ctx = admitted.WithPayment(ctx, s.about())
-	if s.payment.Terms.Rules != payment.FirstRules { // otherwise an older node may repeat the request without it
+	if s.payment.Terms.Rules != payment.FirstRules { // An earlier release may have sent the request without it.
 		ctx = ams.WithInstruction(ctx, payment.Describe(s.payment))
 	}
 	return context.WithTimeout(admitted.WithMemos(ctx, s.memos.of(s.at.String())), amscall.Timeout(s.system))

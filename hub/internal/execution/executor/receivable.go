@@ -13,10 +13,6 @@ import (
 
 // Receivables collects the debits that payments could not make.
 type Receivables interface {
-	// Allowed reports whether a debit may become a receivable.
-	Allowed(ctx context.Context) (bool, error)
-	// MayLeaveUncovered reports whether a part of a debit may become a receivable without a debtor.
-	MayLeaveUncovered(ctx context.Context, debit *payment.Leg) (bool, error)
 	// Collect takes what the debtor of a leg has available, and reports whether the leg needs no further call. It is idempotent.
 	Collect(ctx context.Context, p *payment.Payment, owed *payment.Leg, debtor ams.System) (ended bool, err error)
 	// Owes reports whether the account of a debit has a debt in collection. It must be cheap, because every payment calls it.
@@ -61,19 +57,13 @@ func (d *delivery) oweRejected(ctx context.Context, report *payment.Report) erro
 	if len(legs) == 0 {
 		return nil
 	}
-	if allowed, _ := d.Receivables.Allowed(ctx); !allowed { // After an error, the debit is tried again as before.
-		return nil
-	}
 	report.Receivables = legs
 	return d.assume(payment.Report{Debts: payment.Debts{Receivables: legs}})
 }
 
 // keepSpent stops an unwinding that an empty or closed account prevents, so that the money gets another exit.
-func (d *delivery) keepSpent(ctx context.Context, report *payment.Report) error {
+func (d *delivery) keepSpent(report *payment.Report) error {
 	if d.Receivables == nil || !payment.CannotUnwind(d.payment) {
-		return nil
-	}
-	if allowed, _ := d.Receivables.Allowed(ctx); !allowed { // After an error, the reversal is tried again as before.
 		return nil
 	}
 	report.Stands = true

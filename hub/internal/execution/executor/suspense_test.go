@@ -54,10 +54,10 @@ func (closing) Reverse(context.Context, ams.ReverseRequest) ams.Outcome[ams.Rece
 	return ams.Rejected[ams.Receipt](ams.CodeAccountClosed, "closed")
 }
 
-// raisedFormat allows the entries of data format 6.
-type raisedFormat struct{ executor.Receivables }
+// noDebts has no account with a debt in collection.
+type noDebts struct{ executor.Receivables }
 
-func (raisedFormat) Allowed(context.Context) (bool, error) { return true, nil }
+func (noDebts) Owes(context.Context, *payment.Leg) bool { return false }
 
 func TestADeniedCreditWhosePayerIsClosedGoesToSuspense(t *testing.T) {
 	order := terms()
@@ -71,7 +71,7 @@ func TestADeniedCreditWhosePayerIsClosedGoesToSuspense(t *testing.T) {
 	h.serve()
 	h.activate() // The worker dies before it sends the credit.
 	systems, unreachable := h.executor.Systems, "blue"
-	h.executor.Receivables = raisedFormat{}
+	h.executor.Receivables = noDebts{}
 	h.executor.Systems = func(tenant string) (ams.System, bool) {
 		system, _ := systems(tenant)
 		return closing{system}, tenant != unreachable
@@ -89,5 +89,3 @@ func TestADeniedCreditWhosePayerIsClosedGoesToSuspense(t *testing.T) {
 		t.Errorf("the payee got %s, although an operator has rejected its credit", paid)
 	}
 }
-
-func (raisedFormat) Owes(context.Context, *payment.Leg) bool { return false }

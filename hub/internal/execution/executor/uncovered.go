@@ -51,9 +51,5 @@ func (d *delivery) uncovered(ctx context.Context, debit string) (money.Amount, e
 	if d.Receivables == nil || !payment.MayBeUncovered(d.payment, debit) {
 		return money.Amount{}, nil
 	}
-	allowed, err := d.Receivables.MayLeaveUncovered(ctx, d.payment.Leg(debit))
-	if !allowed || err != nil {
-		return money.Amount{}, err
-	}
 	return d.safeguards.Lacking(ctx, d.payment.Terms, debit)
 }

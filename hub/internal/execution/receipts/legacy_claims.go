@@ -6,14 +6,11 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/hub/internal/execution/places"
-	"github.com/payhub/payhub/internal/payment/journal"
 )
 
-// entryClaim names the entry that decides between the credit of a row and the late success of a collection. Each checks for the other
-// first, but neither check sees what is still under way.
+// entryClaim names the entry that gives a receipt to the late success of a collection whose rules have no claims. A release of data
+// format 4 wrote it for the credit of a row too.
 const entryClaim = "claim"
 
 // claimant is the payment that is to have the money of a receipt.
@@ -50,36 +47,4 @@ func (r Receipt) ClaimForCollection(ctx context.Context, collection string) (str
 	}
 	first, err := r.claim(ctx, claimant{TransactionID: collection, Late: true})
 	return first.TransactionID, err
-}
-
-// ClaimForRow keeps all references of a row for its credit to an account. If another payment has come first, it returns that one's id.
-func (r Receipt) ClaimForRow(ctx context.Context, account string, references []string) (other string, err error) {
-	own, err := r.claimantOfRow(ctx, account)
-	if err != nil {
-		return "", err
-	}
-	for _, reference := range references {
-		first, err := Receipt{On: r.On, Reference: reference, Amount: r.Amount}.claim(ctx, own)
-		if err != nil {
-			return "", err
-		}
-		if first.Late && first.TransactionID != own.TransactionID { // two rows may share a word, such as an invoice's number
-			return first.TransactionID, nil
-		}
-	}
-	return r.declareSynonyms(ctx, references)
-}
-
-// claimantOfRow returns the collection that has the account as its alias, or else the receipt's incoming payment.
-func (r Receipt) claimantOfRow(ctx context.Context, account string) (claimant, error) {
-	in := rail.Incoming{ProviderReference: r.Reference, Account: account, Amount: r.Amount}
-	collection, _, err := places.Collections{Engine: r.On.Engine, WithLegs: journal.WithLegs}.Find(ctx, r.On.Place, in)
-	if err != nil {
-		return claimant{}, err
-	}
-	if collection != nil {
-		return claimant{TransactionID: collection.Terms.TransactionID}, nil
-	}
-	key, err := r.Key(ctx)
-	return claimant{TransactionID: key.Key}, err
 }

@@ -15,7 +15,7 @@ import (
 // StartTimeout bounds the time from a call of [Receipt.Canonical] to the start of the payment.
 const StartTimeout = 10 * time.Second
 
-// entrySynonym names the entry that makes a reference a synonym.
+// entrySynonym names the entry that makes a reference a synonym. Only a cluster at data format 4 wrote it.
 const entrySynonym = "receipt"
 
 type synonymEntry struct {
@@ -42,35 +42,4 @@ func (r Receipt) Canonical(ctx context.Context) (Receipt, error) {
 	err = json.Unmarshal(entries[i].Variables, &declared)
 	r.Reference = declared.Receipt
 	return r, err
-}
-
-// declareSynonyms makes a report under any of a row's references a repeat of this receipt, because only the provider knows which of
-// them its notification has. The first declaration of a reference stands. If a notification has come first, it returns that one's payment.
-func (r Receipt) declareSynonyms(ctx context.Context, references []string) (creditedBy string, err error) {
-	var synonyms []Receipt
-	entry := sdk.Append{Name: entrySynonym, Variables: synonymEntry{r.Reference}, Unique: true}
-	for _, reference := range references {
-		if reference == r.Reference {
-			continue
-		}
-		synonym := Receipt{On: r.On, Reference: reference, Amount: r.Amount}
-		if err := synonym.register().Append(ctx, entry); err != nil {
-			return "", err
-		}
-		synonyms = append(synonyms, synonym)
-	}
-	if len(synonyms) == 0 {
-		return "", nil
-	}
-	select {
-	case <-ctx.Done():
-		return "", ctx.Err()
-	case <-time.After(StartTimeout): // a notification that has missed the declaration now has its payment, or has failed
-	}
-	for _, synonym := range synonyms {
-		if p, err := synonym.ownPayment(ctx); err != nil || p != nil {
-			return idOf(p), err
-		}
-	}
-	return "", nil
 }

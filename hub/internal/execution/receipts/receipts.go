@@ -1,7 +1,7 @@
 // Package receipts finds the payment of a provider's reference, so that an entrance need not start one that would lose its claim.
 //
-// Package claim decides who credits the money. The legacy files take its place for the payments of data format 4, and read what those
-// have left in the engine.
+// Package claim decides who credits the money. The payments of data format 4 made no claims, so this package also reads the registers
+// that those have left in the engine.
 package receipts
 
 import (

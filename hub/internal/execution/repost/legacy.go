@@ -8,8 +8,8 @@ import (
 	"github.com/payhub/payhub/internal/ops"
 )
 
-// findLegacyPayment lists the operations of a flow without legs that the books lack. Its record does not have their requests.
-func (f *finder) findLegacyPayment(ctx context.Context, t ops.Transfer) error {
+// findWithoutLegs lists the operations of a flow without legs that the books lack. Its record does not have their requests.
+func (f *finder) findWithoutLegs(ctx context.Context, t ops.Transfer) error {
 	for _, m := range t.Details.Movements {
 		if m.Key == "" || !slices.Contains(f.Tenants, m.Tenant) {
 			continue

@@ -259,7 +259,7 @@ func (f *finder) findPayments(ctx context.Context) error {
 		last = page[len(page)-1]
 		for _, t := range page {
 			if t.Payment == nil || t.Payment.Inferred != nil {
-				err = f.findLegacyPayment(ctx, t)
+				err = f.findWithoutLegs(ctx, t)
 			} else {
 				err = f.findPayment(ctx, t.Payment, seen)
 			}

@@ -287,7 +287,7 @@ func isShort(l *lineage.Lineage, r payment.Return) bool {
 	}
 	// The approver of the confirmation sees the present holders.
 	r.Confirmed, r.Shown = true, ""
-	_, booking, _ := l.PlanReversal(lineage.ReversalRequest{Report: r, Follows: true}, lineage.Policy{}) // It is not short while it waits.
+	_, booking, _ := l.PlanReversal(lineage.ReversalRequest{Report: r}, lineage.Policy{}) // It is not short while it waits.
 	return booking.State == payment.ReturnOpen
 }
 

@@ -57,12 +57,6 @@ func Handler(client *sdk.Client) sdk.Handler {
 		if payment.IsAsking(payment.Fold(journal.Entries), job.Key) {
 			return sdk.Pending(output{}, backoff, waitsFor)
 		}
-		switch raised, err := client.WritesFormat(ctx, intake.WaitsFormat); {
-		case err != nil:
-			return sdk.NotSent[output](&sdk.Busy{After: time.Second, Cause: err})
-		case !raised:
-			return sdk.Fatal[output](fmt.Errorf("a flow can ask from data format %d on: run payhub cluster raise-format", intake.WaitsFormat))
-		}
 		q.Job = job.Key
 		asked := &payment.Report{Step: journal.Step, Asking: payment.Asking{Question: q, Awaits: true}}
 		return sdk.Pending(output{Report: asked}, backoff, waitsFor)

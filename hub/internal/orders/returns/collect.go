@@ -27,21 +27,6 @@ type Collector struct {
 	Debtors *Debtors
 }
 
-// Allowed reports whether every node can read a receivable.
-func (c Collector) Allowed(ctx context.Context) (bool, error) {
-	return c.Engine.WritesFormat(ctx, intake.CorrectionFormat)
-}
-
-// MayLeaveUncovered reports whether every node can read that a part of a debit is not made. That needs data format 7, unless the
-// payer is a suspense or escrow account.
-func (c Collector) MayLeaveUncovered(ctx context.Context, debit *payment.Leg) (bool, error) {
-	isPooled := debit.Role == payment.RoleSuspense || debit.Escrow
-	if isPooled && debit.ID == payment.PayerLeg {
-		return c.Allowed(ctx)
-	}
-	return c.Engine.WritesFormat(ctx, intake.UndoFormat)
-}
-
 // progress says where the collection of a receivable stands.
 type progress int
 

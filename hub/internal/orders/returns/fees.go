@@ -22,9 +22,6 @@ func (s Service) giveFeesBack(ctx context.Context, p *payment.Payment, r payment
 	if slices.ContainsFunc(p.Operations, isOtherAttempt) { // Another rail has paid it.
 		return nil
 	}
-	if isRaised, err := s.Engine.WritesFormat(ctx, intake.UndoFormat); !isRaised {
-		return err
-	}
 	book, err := s.Refunds.OfRecorded(ctx, p)
 	if err != nil {
 		return err

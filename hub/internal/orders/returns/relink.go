@@ -21,14 +21,7 @@ func (s Service) relink(ctx context.Context, p *payment.Payment, r payment.Retur
 	if err != nil {
 		return payment.Booking{}, err
 	}
-	if wrong.MayCancel, err = s.Engine.WritesFormat(ctx, intake.UndoFormat); err != nil {
-		return payment.Booking{}, err
-	}
-	mayFollow := r.Relinks
-	if wrong.Relink.Alone { // An undone booking needs no approver's move, but older nodes do not know its sequel.
-		mayFollow = wrong.MayCancel
-	}
-	if !mayFollow {
+	if !r.Relinks && !wrong.Relink.Alone { // An undone booking needs no approver's move.
 		return bookedElsewhere(wrong.Relink.Booking), nil
 	}
 	draw, problem, err := wrong.Reserve(ctx, p, r)

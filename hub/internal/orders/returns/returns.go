@@ -180,10 +180,6 @@ func (s Service) start(ctx context.Context, p *payment.Payment, r payment.Return
 func (s Service) termsOf(
 	ctx context.Context, p *payment.Payment, r payment.Return, key sdk.OnceKey,
 ) (terms payment.Terms, booking payment.Booking, err error) {
-	isRaised, err := s.Engine.WritesFormat(ctx, intake.CorrectionFormat)
-	if err != nil {
-		return terms, booking, err
-	}
 	if p.Operation(r.Operation).Kind == payment.Payout {
 		if booking, err = s.checkPayerOwes(ctx, p, r, key); err != nil || booking.State != "" {
 			return terms, booking, err
@@ -191,7 +187,7 @@ func (s Service) termsOf(
 		if booking, err = s.checkSchemeReturn(ctx, p, r, key); err != nil || booking.State != "" {
 			return terms, booking, err
 		}
-		terms = payment.ReturnedPayoutTerms(p, r, key.Key, isRaised)
+		terms = payment.ReturnedPayoutTerms(p, r, key.Key)
 	} else {
 		reserved, booking, err := s.Refunds.ReserveReversal(ctx, p, r, key.Key)
 		if err != nil || booking.State != "" {

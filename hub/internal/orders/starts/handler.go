@@ -49,12 +49,8 @@ func (s *Service) Handlers() []sdk.Handler {
 }
 
 func (s *Service) serve(ctx context.Context, job sdk.Job[input]) sdk.Outcome[Output] {
-	reports, err := s.Client.WritesFormat(ctx, intake.WaitsFormat)
-	if err != nil {
-		return failure[Output](err)
-	}
 	report := func(attempt payment.StartAttempt) *payment.Report {
-		if !reports || job.Variables.Journal.Step == 0 { // A granted process has no journal.
+		if job.Variables.Journal.Step == 0 { // A granted process has no journal.
 			return nil
 		}
 		return &payment.Report{Step: job.Variables.Journal.Step, Starts: payment.Starts{Attempts: []payment.StartAttempt{attempt}}}

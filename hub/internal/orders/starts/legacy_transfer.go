@@ -74,24 +74,19 @@ func (s *Service) startTransfer(ctx context.Context, job TransferJob) (id string
 }
 
 func (s *Service) isExempt(ctx context.Context, job TransferJob) (bool, error) {
-	// Before that format the origin is unknown, and refunds and requests must still work.
-	knowsOrigin, err := s.Client.WritesFormat(ctx, format)
-	if err != nil {
-		return false, err
-	}
 	t, origin := job.Request, job.Origin
 	inRefund := origin.API == journal.APIRefund && origin.TenantID == t.Tenant && origin.Key == t.Origin
 	inRequest := origin.API == journal.APIRequest && origin.Key == t.Origin || origin.API == contract.APISchemeTransactionRequests
-	if job.isChecked() && (inRefund || !knowsOrigin) {
+	if job.isChecked() && inRefund {
 		return true, nil
 	}
-	if job.isConsented() && (inRequest || !knowsOrigin) {
+	if job.isConsented() && inRequest {
 		payer, _ := s.Orders.Tenants.Get(t.Tenant)
 		if counts, err := consent.Counts(ctx, s.Client, payer, t.Origin); counts || err != nil {
 			return counts, err
 		}
 	}
-	_, err = s.Client.Lookup(ctx, keyOf(t.Tenant, refund.TransferID(t.Tenant, t.Origin)))
+	_, err := s.Client.Lookup(ctx, keyOf(t.Tenant, refund.TransferID(t.Tenant, t.Origin)))
 	if errors.Is(err, sdk.ErrNotFound) {
 		return false, nil
 	}

@@ -45,12 +45,7 @@ type series struct {
 }
 
 func (s *Service) readSeries(ctx context.Context, owner int64) (series, error) {
-	switch raised, err := s.Client.WritesFormat(ctx, intake.WaitsFormat); {
-	case err != nil:
-		return series{}, err
-	case !raised:
-		return series{}, incident("a flow can repeat a collection from data format %d on: run payhub cluster raise-format", intake.WaitsFormat)
-	case owner == 0:
+	if owner == 0 {
 		return series{}, incident("this process instance is no payment with legs, so it has no collection to repeat")
 	}
 	view, err := s.Client.LookupInstance(ctx, owner)

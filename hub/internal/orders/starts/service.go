@@ -22,9 +22,6 @@ import (
 	"github.com/payhub/payhub/internal/payment/lineage"
 )
 
-// format is the first data format in which every node supplies a job's origin, and holds a started payment to its authority.
-const format = 6
-
 // Service starts payments for flows. It keeps no state, and is safe for concurrent use.
 type Service struct {
 	Client *sdk.Client
@@ -145,12 +142,8 @@ func (s *Service) submit(ctx context.Context, job Job, a authority, r Request, i
 }
 
 func (s *Service) authorityOf(ctx context.Context, job Job) (authority, error) {
-	raised, err := s.Client.WritesFormat(ctx, format)
-	if err != nil {
-		return authority{}, err
-	}
-	if !raised || job.Origin.Root == 0 {
-		return authority{}, incident("a flow can start a payment from data format %d on: run payhub cluster raise-format", format)
+	if job.Origin.Root == 0 {
+		return authority{}, incident("the job has no origin, so the authority for its payment is unknown")
 	}
 	root, err := s.Client.LookupInstance(ctx, job.Origin.Root)
 	if err != nil {

@@ -23,8 +23,6 @@ import (
 )
 
 const (
-	// Format is the first data format whose nodes all accept issued keys.
-	Format = 8
 	// MaxDays bounds the lifetime of a key.
 	MaxDays = 365
 	// maxRegisterBytes keeps a register within one message, with room for the revocation of all its keys.

@@ -42,7 +42,7 @@ func New(store *ops.Store, retention time.Duration, now func() time.Time) *Archi
 	return &Archive{store: store, retention: retention, now: now}
 }
 
-// Record is a payment, a refund's request or a request to pay. For a released flow's payment, Payment is a translation.
+// Record is a payment, a refund's request or a request to pay. For a payment without legs, Payment is a translation.
 type Record = ops.Transfer
 
 func unavailable(err error) error { return fmt.Errorf("%w: %w", ErrUnavailable, err) }

@@ -37,8 +37,6 @@ type WrongBooking struct {
 	*Book
 	Returned *payment.Payment
 	Relink   payment.Relink
-	// MayCancel allows [payment.Refund.Cancels]. The caller sets it if the cluster writes data format 7.
-	MayCancel bool
 }
 
 // RebookingID returns the id of the payment that books the return anew.
@@ -101,7 +99,7 @@ func (w WrongBooking) Plan(ctx context.Context, p *payment.Payment, r payment.Re
 	if err != nil {
 		return draw, "", err
 	}
-	draw, problem = l.PlanUnbooking(w.UnbookingID(), w.MayCancel)
+	draw, problem = l.PlanUnbooking(w.UnbookingID())
 	return draw, problem, nil
 }
 

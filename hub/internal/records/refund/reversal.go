@@ -21,7 +21,7 @@ func (s *Service) ReserveReversal(
 	if err := restored.Check(ctx, s.engine, b.madeAt); err != nil { // it may be a refund of our own that the backup lacks
 		return reserved, booking, err
 	}
-	request := lineage.ReversalRequest{ID: id, Report: r, Follows: true, AwaitsUnsent: b.AwaitsUnsent()}
+	request := lineage.ReversalRequest{ID: id, Report: r, AwaitsUnsent: b.AwaitsUnsent()}
 	err = b.update(ctx, func() error {
 		if own := b.find(id); own != nil && !own.freed {
 			reserved = own.Refund

@@ -53,11 +53,8 @@ func (r Register) Append(ctx context.Context, entries ...sdk.Append) error {
 	return err
 }
 
-// IsUnsupported reports whether an append has failed on data format 1, or on Zeebe.
-func IsUnsupported(err error) bool {
-	onFormat1 := errors.Is(err, sdk.ErrNotFound) || status.Code(err) == codes.NotFound
-	return onFormat1 || errors.Is(err, sdk.ErrNotSupported)
-}
+// IsUndeployed reports whether an append has failed because the flow of registers is not deployed yet.
+func IsUndeployed(err error) bool { return status.Code(err) == codes.NotFound }
 
 // Pin is the entry that keeps a register for ever.
 func Pin() sdk.Append {

@@ -11,7 +11,6 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/operators/action"
-	"github.com/payhub/payhub/hub/internal/orders/returns"
 	"github.com/payhub/payhub/internal/payment"
 )
 
@@ -93,9 +92,6 @@ func (k *Kinds) addLateDebits(ctx context.Context, e *action.Effect, p *payment.
 func (k *Kinds) uncovered(ctx context.Context, p *payment.Payment, debit *payment.Leg) (money.Amount, error) {
 	if k.Intake == nil {
 		return money.Amount{}, nil
-	}
-	if allowed, err := (returns.Collector{Engine: k.Client}).MayLeaveUncovered(ctx, debit); !allowed {
-		return money.Amount{}, err
 	}
 	return k.Intake.Refunds().Lacking(ctx, p.Terms, debit.ID)
 }

@@ -35,7 +35,6 @@ func (k *Kinds) relinkEffect(ctx context.Context, t ops.Transfer, r payment.Retu
 	if err != nil {
 		return action.Effect{}, err
 	}
-	wrong.MayCancel = true
 	draw, problem, err := wrong.Plan(ctx, p, r)
 	if err != nil {
 		return action.Effect{}, err
@@ -83,7 +82,7 @@ func (k *Kinds) checkRoom(ctx context.Context, p *payment.Payment, r payment.Ret
 		return nil
 	}
 	// A payment that is under way only delays the reversal.
-	_, booking, _ := l.PlanReversal(lineage.ReversalRequest{Report: r, Follows: true}, lineage.Policy{})
+	_, booking, _ := l.PlanReversal(lineage.ReversalRequest{Report: r}, lineage.Policy{})
 	if booking.State == payment.ReturnOpen {
 		return action.Conflict(hintWhereabouts, "the return cannot be moved here: %s", booking.Problem)
 	}

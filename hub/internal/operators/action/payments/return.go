@@ -184,7 +184,7 @@ func (k *Kinds) addMovements(ctx context.Context, e *action.Effect, p *payment.P
 		if err != nil {
 			return err
 		}
-		request := lineage.ReversalRequest{Report: r, Follows: true, AwaitsUnsent: f.book == nil || f.book.AwaitsUnsent()}
+		request := lineage.ReversalRequest{Report: r, AwaitsUnsent: f.book == nil || f.book.AwaitsUnsent()}
 		if known := payment.FindReturn(p, r); known != nil && known.State == payment.ReturnBooked { // A repeat shows its booking.
 			request.ID = known.TransactionID
 		}
