@@ -26,6 +26,11 @@ func (e failingEngine) Lookup(context.Context, sdk.OnceKey) (sdk.InstanceView, e
 	return sdk.InstanceView{}, e.err
 }
 
+// neverRestored is the engine of a hub that awaits no recovery.
+type neverRestored struct{ intake.Engine }
+
+func (neverRestored) CheckRecovered(context.Context) error { return nil }
+
 func serviceWith(t *testing.T, lookupErr error) (*Service, tenant.Tenant) {
 	t.Helper()
 	tenants, err := tenant.New(tenant.Tenant{
@@ -35,9 +40,8 @@ func serviceWith(t *testing.T, lookupErr error) (*Service, tenant.Tenant) {
 		t.Fatal(err)
 	}
 	owner, _ := tenants.Get("greenbank")
-	engine := failingEngine{err: lookupErr}
 	return New(Dependencies{
-		Engine: engine, Orders: &intake.Service{}, Tenants: tenants, Slots: NewSlots(),
+		Engine: failingEngine{err: lookupErr}, Orders: &intake.Service{Engine: neverRestored{}}, Tenants: tenants, Slots: NewSlots(),
 		Now: func() time.Time { return time.Unix(1_800_000_000, 0) }, Log: slog.New(slog.DiscardHandler),
 	}), owner
 }
