@@ -30,8 +30,12 @@ func startWallets(t *testing.T) wallets {
 func (w wallets) pay(phone string, faults ...gsmasim.Fault) string {
 	w.t.Helper()
 	w.provider.Script(faults...)
-	return w.post("/channel/gsma/transfer", fmt.Sprintf(`{"amount":"10.00","currency":"USD","type":"transfer",
-		"debitParty":[{"key":"msisdn","value":%q}],"creditParty":[{"key":"msisdn","value":%q}]}`, dev.Payer, phone))
+	return w.post("/channel/gsma/transfer", gsmaBody(phone))
+}
+
+func gsmaBody(phone string) string {
+	return fmt.Sprintf(`{"amount":"10.00","currency":"USD","type":"transfer",
+		"debitParty":[{"key":"msisdn","value":%q}],"creditParty":[{"key":"msisdn","value":%q}]}`, dev.Payer, phone)
 }
 
 // expect checks the books after so many transfers were paid, and so many more are held.

@@ -67,8 +67,12 @@ func startShop(t *testing.T) *shop {
 func (s *shop) collect(account string, faults ...mpesasim.Fault) string {
 	s.t.Helper()
 	s.provider.Script(faults...)
-	return s.post("/channel/collection",
-		`{"payer":[{"key":"MSISDN","value":"`+customer+`"},{"key":"ACCOUNTID","value":"`+account+`"}],"amount":{"amount":"10","currency":"KES"}}`)
+	return s.post("/channel/collection", collectionBody(account))
+}
+
+func collectionBody(account string) string {
+	const body = `{"payer":[{"key":"MSISDN","value":%q},{"key":"ACCOUNTID","value":%q}],"amount":{"amount":"10","currency":"KES"}}`
+	return fmt.Sprintf(body, customer, account)
 }
 
 // expect checks that so many collections were paid, and so many credited.

@@ -33,14 +33,17 @@ type hub struct {
 	callbackDelay atomic.Int64
 	// headers are added to each payment's request.
 	headers []string
+	// flags configure the provider, and bind no flow.
+	flags []string
+	// inside is where callbacks go. The hub's port is not known when the provider is configured.
+	inside atomic.Pointer[url.URL]
 }
 
 // start runs a hub. settings has the verbs for the provider's URL and the callback URL.
 func start(t *testing.T, provider http.Handler, settings string) *hub {
-	var inside atomic.Pointer[url.URL] // the hub's port is not known when the provider is configured
 	h := &hub{t: t}
 	callbacks := hubtest.NewServer(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		proxy := httputil.NewSingleHostReverseProxy(inside.Load())
+		proxy := httputil.NewSingleHostReverseProxy(h.inside.Load())
 		delay := time.Duration(h.callbackDelay.Load())
 		if delay == 0 {
 			proxy.ServeHTTP(w, r)
@@ -54,8 +57,9 @@ func start(t *testing.T, provider http.Handler, settings string) *hub {
 	api := hubtest.NewServer(t, provider)
 	t.Cleanup(callbacks.Close)
 	t.Cleanup(api.Close)
-	h.Process = dev.StartWithoutLegs(t, "", "--hub.tenants", "[{id: greenbank, "+fmt.Sprintf(settings, api.URL, callbacks.URL)+"}, bluebank]")
-	inside.Store(&url.URL{Scheme: "http", Host: h.Addresses.HTTP})
+	h.flags = []string{"--hub.tenants", "[{id: greenbank, " + fmt.Sprintf(settings, api.URL, callbacks.URL) + "}, bluebank]"}
+	h.Process = dev.StartWithoutLegs(t, "", h.flags...)
+	h.inside.Store(&url.URL{Scheme: "http", Host: h.Addresses.HTTP})
 	return h
 }
 

@@ -2,12 +2,10 @@ package mojaloop
 
 import (
 	"net/http"
-	"strings"
+	"syscall"
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/internal/sim/simhub"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
@@ -15,37 +13,75 @@ import (
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
-// A changed copy may have checks that the flows with legs would skip.
-func TestADeployedCopyKeepsTheReleasedFlows(t *testing.T) {
-	testkit.Integration(t)
-	const released = "mojaloop-incoming-transfer:1 mojaloop-party:1 mojaloop-party-lookup:1 mojaloop-quote:1 mojaloop-transfer:1"
-	for _, processID := range []string{retiredflows.MojaloopTransfer, retiredflows.MojaloopIncomingTransfer} {
-		hubtest.Run(t, processID, func(t *testing.T) {
-			s := newScheme(t, nil, nil)
-			flow, _ := flows.Find(processID)
-			changed := strings.Replace(string(flow.BPMN()), "</bpmn:process>", "<!-- changed --></bpmn:process>", 1)
-			if _, err := s.client(t).Deploy(t.Context(), sdk.Resource{Name: "copy.bpmn", Content: []byte(changed)}); err != nil {
-				t.Fatal(err)
-			}
-			time.Sleep(2 * time.Second) // on the fake clock; the hub reads the deployed versions once a second
-			// A callback that overtakes its job's completion would add an instance of the inbox.
-			s.fault(t, simhub.Fault{Kind: simhub.Late, Method: http.MethodPut, Share: 1, Delay: "10ms"})
-			s.ExpectInstances(released, func() { s.AwaitEnd(s.Begin("one", dev.TransferBody("10.50", "USD"))) })
-			s.expectTheSwitchsBooks(t, paid)
-		})
-	}
+// bindRetiredFlows restarts payhub with tenants that bind the flows without legs.
+func (s *scheme) bindRetiredFlows(t *testing.T) {
+	t.Helper()
+	s.flags = dev.BindRetiredFlows(t, s.flags...)
+	s.restart(t, syscall.SIGTERM)
 }
 
-func TestADeployedCopyKeepsConversionsInTheReleasedFlow(t *testing.T) {
+// A changed copy may have checks that the flows with legs would skip.
+func TestAChangedCopyOfMojaloopTransferMustBeBound(t *testing.T) {
+	testkit.Integration(t)
+	hubtest.Test(t, func(t *testing.T) {
+		s, body := newScheme(t, nil, nil), dev.TransferBody("10.50", "USD")
+		s.DeployRetiredFlows()
+		earlier := s.Begin("earlier", body)
+		expectEnd(t, s, earlier, "COMMITTED")
+
+		s.DeployChangedCopy(retiredflows.MojaloopTransfer)
+		s.ExpectUnbound(s.Post("new", body), "payment-transfer: mojaloop-transfer")
+		if repeated := s.Begin("earlier", body); repeated != earlier {
+			t.Errorf("the repeat names %s, want %s", repeated, earlier)
+		}
+		time.Sleep(5 * time.Second)
+		s.expectTheSwitchsBooks(t, paid)
+
+		s.bindRetiredFlows(t)
+		// A callback that overtakes its job's completion would add an instance of the inbox.
+		s.fault(t, simhub.Fault{Kind: simhub.Late, Method: http.MethodPut, Share: 1, Delay: "10ms"})
+		const want = "mojaloop-incoming-transfer:1 mojaloop-party:1 mojaloop-party-lookup:1 mojaloop-quote:1 mojaloop-transfer:1"
+		s.ExpectInstances(want, func() { expectEnd(t, s, s.Begin("new", body), "COMMITTED") })
+		awaitMoney(t, s, "green 979.00 (held 0.00), blue 21.00")
+		s.CheckBooks()
+	})
+}
+
+func TestAChangedCopyOfTheIncomingTransferMustBeBound(t *testing.T) {
+	testkit.Integration(t)
+	hubtest.Test(t, func(t *testing.T) {
+		const creditedOnce = "green 1000.00 (held 0.00), blue 10.50"
+		s := newScheme(t, nil, nil)
+		// The switch repeats this transfer when the copy is deployed.
+		s.fault(t, simhub.Fault{Kind: simhub.Double, Method: http.MethodPost, Resource: "transfers", To: dev.PayeeBank, Delay: "10s"})
+		earlier := s.payFromOutside(t, "30s")
+		s.awaitPayment(t, earlier, "COMMITTED", "")
+
+		s.DeployChangedCopy(retiredflows.MojaloopIncomingTransfer)
+		refused := s.payFromOutside(t, "30s")
+		time.Sleep(2 * time.Minute)
+		s.awaitPayment(t, refused, "FAILED", "")
+		s.awaitPayment(t, earlier, "COMMITTED", "")
+		awaitMoney(t, s, creditedOnce)
+		testkit.Contains(t, "incoming-transfer: mojaloop-incoming-transfer", s.Log)
+
+		s.bindRetiredFlows(t)
+		s.awaitPayment(t, s.payFromOutside(t, "30s"), "COMMITTED", "")
+		s.awaitEnded(t, retiredflows.MojaloopIncomingTransfer)
+		awaitMoney(t, s, "green 1000.00 (held 0.00), blue 21.00")
+		s.CheckBooks()
+	})
+}
+
+func TestAChangedCopyOfAConversionsFlowMustBeBound(t *testing.T) {
 	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		s := newConvertingScheme(t, nil, nil)
-		flow, _ := flows.Find(retiredflows.MojaloopExchangeRate)
-		changed := strings.Replace(string(flow.BPMN()), "</bpmn:process>", "<!-- changed --></bpmn:process>", 1)
-		if _, err := s.client(t).Deploy(t.Context(), sdk.Resource{Name: "copy.bpmn", Content: []byte(changed)}); err != nil {
-			t.Fatal(err)
-		}
-		time.Sleep(2 * time.Second) // the hub reads the deployed versions once a second
+		s.DeployRetiredFlows()
+		s.DeployChangedCopy(retiredflows.MojaloopExchangeRate)
+		s.ExpectUnbound(s.Post("one", conversionBody("125")), "payment-transfer: mojaloop-transfer")
+
+		s.bindRetiredFlows(t)
 		expectEnd(t, s, consent(t, s, s.Begin("one", conversionBody("125"))), "COMMITTED")
 		s.awaitEnded(t, retiredflows.MojaloopExchangeRate)
 

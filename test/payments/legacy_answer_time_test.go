@@ -20,7 +20,7 @@ func TestAPaymentSaysHowLongItWaitsForAnswers(t *testing.T) {
 }
 
 func testAPaymentSaysHowLongItWaitsForAnswers(t *testing.T) {
-	p := dev.Start(t, "")
+	p := dev.StartWithoutLegs(t, "")
 	setFaults(t, p, dev.Fault{Kind: "stall", Target: "greenbank/lookup-party", Count: 1, Delay: "3s"})
 	engine := enginepb.NewEngineClient(p.Dial())
 	created, err := engine.CreateOnce(t.Context(), &enginepb.CreateOnceRequest{

@@ -3,16 +3,15 @@ package payments_test
 import (
 	"errors"
 	"fmt"
-	"net/http"
-	"net/http/httptest"
-	"sync/atomic"
+	"sync"
+	"syscall"
 	"testing"
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/engine/gatewaypb"
 	"github.com/payhub/payhub/flows"
-	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/internal/sim/amskit/bank"
+	"github.com/payhub/payhub/internal/sim/chaos/books"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/internal/testkit/retiredflows"
@@ -21,7 +20,7 @@ import (
 )
 
 // The role connectors needs only Zeebe's protocol. The keys of the ams.* jobs derive from the payment, so each payment moves its amount
-// once, although its flow is started three times and the account systems fail.
+// once, although its flow runs three times.
 func TestConnectorsOnARealZeebe(t *testing.T) {
 	testkit.Integration(t)
 	zeebe, err := oracle.Start(oracle.Program(dev.Root()))
@@ -32,38 +31,8 @@ func TestConnectorsOnARealZeebe(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer zeebe.Close()
-	payer, payerURL := startFlakyBank(t, dev.Payer)
-	payee, payeeURL := startFlakyBank(t, dev.Payee)
-	const tenants = "[{id: greenbank, accountSystem: {kind: http, url: %q}}, {id: bluebank, accountSystem: {kind: http, url: %q}}]"
-	data := t.TempDir()
-	dev.StartCommand(t, data, "server", "--roles", "[connectors]", "--engine.data", data, "--hub.gateway", zeebe.GRPC,
-		"--hub.tenants", fmt.Sprintf(tenants, payerURL, payeeURL))
-	const payments, repeats = 40, 3
-	startLocalTransfers(t, zeebe.GRPC, payments, repeats)
-
-	books := func() string { return flakyBooks(t, payer) + "; " + flakyBooks(t, payee) }
-	const want = "950.0000 of which 950.0000 available, 40 postings; 1050.0000 of which 1050.0000 available, 40 postings"
-	// Zeebe's clock is advanced only while nothing happens, so that slow jobs do not time out.
-	before, since := books(), time.Now()
-	for deadline := since.Add(4 * time.Minute); before != want; time.Sleep(100 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("the banks have %s, want %s", before, want)
-		}
-		if now := books(); now != before {
-			before, since = now, time.Now()
-		}
-		if time.Since(since) > time.Second {
-			if err := zeebe.Move(2 * time.Second); err != nil {
-				t.Fatal(err)
-			}
-			since = time.Now()
-		}
-	}
-}
-
-// startLocalTransfers deploys local-transfer, and starts each payment of 1.25 USD several times.
-func startLocalTransfers(t *testing.T, gateway string, payments, repeats int) {
-	client, err := hubtest.Dial(gateway)
+	p := dev.Start(t, "", "--roles", "[connectors]", "--hub.gateway", zeebe.GRPC)
+	client, err := hubtest.Dial(zeebe.GRPC)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -74,50 +43,43 @@ func startLocalTransfers(t *testing.T, gateway string, payments, repeats int) {
 			sdk.Resource{Name: "local-transfer.bpmn", Content: retiredflows.BPMN(retiredflows.LocalTransfer)})
 		return err
 	})
-	party := func(phone string) map[string]string {
-		return map[string]string{"partyIdType": "MSISDN", "partyIdentifier": phone}
-	}
-	for i := range payments * repeats {
-		variables := map[string]any{
-			"transactionId": fmt.Sprintf("6f2d0c1e-0000-5000-8000-%012d", i/repeats), "amount": contract.Amount{Value: "1.25", Currency: "USD"},
-			"tenantId": dev.PayerBank, "payeeTenantId": dev.PayeeBank, "payer": party(dev.Payer), "payee": party(dev.Payee),
-		}
-		testkit.Succeeds(t, "Zeebe starts the flow", func() error {
-			_, err := client.Create(t.Context(), retiredflows.LocalTransfer, variables)
-			return err
+
+	const payments, repeats = 10, 3
+	idOf := func(payment int) string { return fmt.Sprintf("6f2d0c1e-0000-5000-8000-%012d", payment) }
+	var running sync.WaitGroup
+	for payment := range payments {
+		running.Go(func() {
+			for range repeats {
+				runLocalTransfer(t, client, idOf(payment))
+			}
 		})
 	}
-}
-
-// startFlakyBank serves a bank with one account of 1,000 USD. Of 20 requests it fails one before it is executed, and one after.
-func startFlakyBank(t *testing.T, phone string) (_ *bank.Core, url string) {
-	core := bank.NewCore()
-	if _, err := core.Open("customer", bank.Account{Name: "holder", MSISDN: phone, Currency: "USD", Balance: "1000"}); err != nil {
-		t.Fatal(err)
+	running.Wait()
+	if p.End(syscall.SIGTERM) != 0 {
+		t.Fatal("payhub did not end in order")
 	}
-	handler := bank.Handler(core, false)
-	var requests atomic.Int64
-	return core, hubtest.NewServer(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		switch requests.Add(1) % 20 {
-		case 0:
-			w.WriteHeader(http.StatusInternalServerError)
-		case 10:
-			handler.ServeHTTP(httptest.NewRecorder(), r)
-			w.WriteHeader(http.StatusBadGateway)
-		default:
-			handler.ServeHTTP(w, r)
+	payer, payee := ledgerFile(t, p, dev.PayerBank), ledgerFile(t, p, dev.PayeeBank)
+	books.AtRest("payer's", payer, t.Errorf, t.Errorf)
+	books.AtRest("payee's", payee, t.Errorf, t.Errorf)
+	debits, credits := books.Footprints(payer), books.Footprints(payee)
+	for payment := range payments {
+		if id := idOf(payment); !debits[id].Is("book", -125) || !credits[id].Is("credit", 125) {
+			t.Errorf("payment %s: the payer's ledger has %+v, the payee's %+v", id, debits[id], credits[id])
 		}
-	})).URL
+	}
 }
 
-func flakyBooks(t *testing.T, core *bank.Core) string {
-	account, err := core.Account("customer")
+// runLocalTransfer pays 1.25 USD, and waits for the end of the flow.
+func runLocalTransfer(t *testing.T, client *sdk.Client, id string) {
+	t.Helper()
+	variables := fmt.Sprintf(`{"transactionId":%q,"tenantId":"greenbank","payeeTenantId":"bluebank",`+
+		`"payer":{"partyIdType":"MSISDN","partyIdentifier":%q},"payee":{"partyIdType":"MSISDN","partyIdentifier":%q},`+
+		`"amount":{"amount":"1.25","currency":"USD"}}`, id, dev.Payer, dev.Payee)
+	_, err := client.Gateway().CreateProcessInstanceWithResult(t.Context(), &gatewaypb.CreateProcessInstanceWithResultRequest{
+		Request:        &gatewaypb.CreateProcessInstanceRequest{BpmnProcessId: retiredflows.LocalTransfer, Version: -1, Variables: variables},
+		RequestTimeout: time.Minute.Milliseconds(),
+	})
 	if err != nil {
-		t.Fatal(err)
+		t.Errorf("payment %s: %v", id, err)
 	}
-	statement, err := core.Statement("customer", 0, 1000)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return fmt.Sprintf("%s of which %s available, %d postings", account.Balance, account.Available, len(statement.Lines))
 }

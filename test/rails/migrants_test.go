@@ -68,7 +68,8 @@ func TestTheCallersOfPaymentHubEEAreServed(t *testing.T) {
 
 func TestACollectionHonoursConfirmOrWarnsOfIt(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		h := start(t, setup{})
+		h := start(t, setup{tenant: `, flows: {collection: "mobile-{scheme}-collection"}`})
+		h.DeployRetiredFlows()
 		collect := func(scheme string, confirm bool) dev.Answer {
 			body := fmt.Sprintf(`{"payer":[{"key":"MSISDN","value":%q},{"key":"ACCOUNTID","value":"green-shop"}],`+
 				`"amount":{"amount":"5","currency":"USD"},"confirm":%t}`, wallet, confirm)

@@ -1,11 +1,15 @@
 package dev
 
 import (
+	"bytes"
 	"encoding/json"
 	"io/fs"
 	"maps"
+	"net/http"
 	"slices"
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/goccy/go-yaml"
 
@@ -29,16 +33,12 @@ func StartWithoutLegs(t testing.TB, data string, args ...string) *Process {
 func (p *Process) DeployRetiredFlows() {
 	p.t.Helper()
 	names, _ := fs.Glob(retiredflows.Files(), "*.bpmn") // the pattern is valid
-	request := &gatewaypb.DeployResourceRequest{}
+	var resources []*gatewaypb.Resource
 	for _, name := range names {
 		content, _ := fs.ReadFile(retiredflows.Files(), name) // it is embedded
-		request.Resources = append(request.Resources, &gatewaypb.Resource{Name: name, Content: content})
+		resources = append(resources, &gatewaypb.Resource{Name: name, Content: content})
 	}
-	conn := p.Dial()
-	defer conn.Close()
-	if _, err := gatewaypb.NewGatewayClient(conn).DeployResource(p.t.Context(), request); err != nil {
-		p.t.Fatal(err)
-	}
+	p.deploy(resources...)
 }
 
 // BindRetiredFlows returns the flags of payhub dev with a --hub.tenants that binds the retired flows, for each purpose that a tenant
@@ -87,4 +87,30 @@ func retiredBindings(tenant map[string]any) map[string]any {
 	own, _ := tenant["flows"].(map[string]any)
 	maps.Copy(bound, own)
 	return bound
+}
+
+// DeployChangedCopy deploys a site's copy of a retired flow, which differs from every release's.
+func (p *Process) DeployChangedCopy(processID string) {
+	p.t.Helper()
+	changed := bytes.Replace(retiredflows.BPMN(processID), []byte("</bpmn:process>"), []byte("<!-- changed --></bpmn:process>"), 1)
+	p.deploy(&gatewaypb.Resource{Name: "copy.bpmn", Content: changed})
+	time.Sleep(2 * time.Second) // the hub reads the deployed versions once a second
+}
+
+func (p *Process) deploy(resources ...*gatewaypb.Resource) {
+	p.t.Helper()
+	conn := p.Dial()
+	defer conn.Close()
+	request := &gatewaypb.DeployResourceRequest{Resources: resources}
+	if _, err := gatewaypb.NewGatewayClient(conn).DeployResource(p.t.Context(), request); err != nil {
+		p.t.Fatal(err)
+	}
+}
+
+// ExpectUnbound fails the test unless a response refuses a payment until its tenant has a binding.
+func (p *Process) ExpectUnbound(a Answer, binding string) {
+	p.t.Helper()
+	if a.Status != http.StatusServiceUnavailable || !strings.Contains(a.Body, binding) {
+		p.t.Errorf("got %d %s, want 503 with %q", a.Status, a.Body, binding)
+	}
 }
