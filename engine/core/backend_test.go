@@ -29,7 +29,10 @@ type backend struct {
 }
 
 func (b *backend) Reset() error {
-	*b = backend{limits: b.limits, checked: b.checked, hasty: b.hasty, next: 1, store: state.NewMemory(), now: start, answers: map[uint64]record.Record{}}
+	*b = backend{
+		limits: b.limits, checked: b.checked, hasty: b.hasty,
+		next: 1, store: state.NewMemory(), now: start, answers: map[uint64]record.Record{},
+	}
 	b.core = core.New(1, 1, b.store, b.limits)
 	return b.drain()
 }

@@ -167,7 +167,8 @@ func TestAddedPartitionKeepsTheFirstReleasesSemantics(t *testing.T) {
 	c.must(1, -1, record.RoutingUpdate, &record.Routing{Partitions: 2})
 	view := state.NewView(c.member(2).store, state.NewDefinitions())
 	if !view.Definition(key).OfFirstRelease || view.Definition(current).OfFirstRelease {
-		t.Errorf("of the first release: the old definition %t, the new one %t", view.Definition(key).OfFirstRelease, view.Definition(current).OfFirstRelease)
+		t.Errorf("of the first release: the old definition %t, the new one %t",
+			view.Definition(key).OfFirstRelease, view.Definition(current).OfFirstRelease)
 	}
 }
 

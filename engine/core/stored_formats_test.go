@@ -35,7 +35,9 @@ func subProcessOfFormat1(t *testing.T) *backend {
 }
 
 func timersCreated(records []record.Record) []record.Record {
-	return slices.DeleteFunc(records, func(r record.Record) bool { return r.ValueType != record.TimerValue || r.Intent != record.TimerCreated })
+	return slices.DeleteFunc(records, func(r record.Record) bool {
+		return r.ValueType != record.TimerValue || r.Intent != record.TimerCreated
+	})
 }
 
 func TestASubProcessOfFormat1OpensItsBoundaryEventsOnce(t *testing.T) {

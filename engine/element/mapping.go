@@ -143,7 +143,8 @@ func (m *mapper) source(mapping bpmn.Mapping, seen *mappingResult) (feel.Value, 
 			failure = mappingFailure(failure, m.all, source)
 		}
 		return value, failure
-	case m.Definition.OfFirstRelease && (source.Static().Kind() == feel.KindString || string(source.Static().AppendJSON(nil)) == source.Text()):
+	case m.Definition.OfFirstRelease &&
+		(source.Static().Kind() == feel.KindString || string(source.Static().AppendJSON(nil)) == source.Text()):
 		return source.Static(), nil
 	}
 	return feel.String(mapping.Text), nil

@@ -4,11 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/payhub/payhub/engine/cluster/link"
+	"github.com/payhub/payhub/engine/cluster/placement"
 	"github.com/payhub/payhub/engine/dataformat"
 	"github.com/payhub/payhub/engine/state"
 	"github.com/payhub/payhub/internal/testkit"
@@ -126,6 +129,39 @@ func TestANodeAloneRaisesItsDataFormat(t *testing.T) {
 	}
 	if _, err := open(format); err == nil || !strings.Contains(err.Error(), "start payhub 1.1.0 or a newer one") {
 		t.Errorf("the older program: %v", err)
+	}
+}
+
+func TestANodeAloneRaisesAnOldDataFormatAsItOpens(t *testing.T) {
+	w := newWorld(t, shape{nodes: 1, partitions: 1, factor: 1, change: func(c *Config) {
+		if err := errors.Join(c.Network.Listener.Close(), c.Network.GossipSockets.Close()); err != nil {
+			t.Error(err)
+		}
+		c.Network = nil
+	}})
+	old := *w.node(0).configuration()
+	old.Format = 1
+	w.stop(0)
+	if err := os.WriteFile(filepath.Join(w.data(0), copyName), old.Encode(), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	w.start(0)
+	if format := w.node(0).configuration().Format; format != dataformat.Known().Newest || w.node(0).Ready() != nil {
+		t.Errorf("it writes format %d; ready: %v", format, w.node(0).Ready())
+	}
+}
+
+func TestAGatewayWaitsForTheRaiseOfAnOldDataFormat(t *testing.T) {
+	ended, cancel := context.WithCancel(t.Context())
+	cancel()
+	var g Gateway
+	g.known.Store(&placement.Configuration{Format: dataformat.OldestWritten - 1})
+	if err := g.awaitConfiguration(ended); err == nil || !strings.Contains(g.missing(), "the upgrade of every member") {
+		t.Errorf("it has started (%v), or waits for %s", err, g.missing())
+	}
+	g.known.Store(&placement.Configuration{Format: dataformat.OldestWritten})
+	if err := g.awaitConfiguration(ended); err != nil {
+		t.Errorf("after the raise: %v", err)
 	}
 }
 

@@ -8,9 +8,9 @@ import (
 	"github.com/payhub/payhub/engine/record"
 )
 
-// A large value has a row of its own (data formats 1 and 2 stored it inline), and its scope's row holds a reference to it. Reading or writing
-// the other variables of the scope then does not copy it. The items of a large list can also be replaced one by one. They
-// wait in rows of their own until the whole list is next written, and every read sees them.
+// A large value has a row of its own (data formats 1 and 2 stored it inline), and its scope's row holds a reference to it.
+// Reading or writing the other variables of the scope then does not copy it. The items of a large list can also be replaced one by one.
+// They wait in rows of their own until the whole list is next written, and every read sees them.
 
 // largeSize is the size in bytes from which a value is large.
 const largeSize = 4 << 10

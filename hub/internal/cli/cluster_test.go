@@ -36,14 +36,14 @@ func newFakeCluster(t *testing.T) *fakeCluster {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c.Format = 1
+	c.Format = 8
 	return &fakeCluster{now: c}
 }
 
 func (f *fakeCluster) Status(context.Context) (enginenode.Status, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	s := enginenode.Status{Configuration: f.now, Reads: 2, Coordinator: "0-g", Seen: []string{"0-g", "1-g", "2-g"}}
+	s := enginenode.Status{Configuration: f.now, Reads: 9, Coordinator: "0-g", Seen: []string{"0-g", "1-g", "2-g"}}
 	if f.now.Change != nil {
 		s.Progress = &enginenode.Progress{Behind: 7}
 		next, err := f.now.Complete(f.now.Change.Done, 2000)
@@ -127,7 +127,10 @@ func TestTheClusterIsOperatedFromTheCommandLine(t *testing.T) {
 		code int
 		want []string
 	}{
-		{"cluster status", 0, []string{"version 1; new instances go to 2 partition(s)", "0     a     active  up        1(4) 2(1)", "3     b     active  not seen", "data format 1; the queried node reads 2 (run payhub cluster raise-format"}},
+		{"cluster status", 0, []string{
+			"version 1; new instances go to 2 partition(s)", "0     a     active  up        1(4) 2(1)",
+			"3     b     active  not seen", "data format 8; the queried node reads 9 (run payhub cluster raise-format",
+		}},
 		{"cluster status -o json", 0, []string{`"coordinator": "0-g"`}},
 		{"cluster plan --partitions 3", 0, []string{"not started", "PARTITION_BOOTSTRAP node", "UPDATE_ROUTING to 3 partitions", "afterwards:"}},
 		{"cluster scale --partitions 3 --dry-run", 0, []string{"not started"}},
@@ -142,7 +145,7 @@ func TestTheClusterIsOperatedFromTheCommandLine(t *testing.T) {
 		{"cluster move --partition 1", 2, []string{"--partition, --from and --to are needed"}},
 		{"cluster repair --partition 1 --node 0", 0, []string{"PARTITION_LEAVE node 0", "node 0 is out of partition 1; start it now", "PARTITION_JOIN node 0", "is done"}},
 		{"cluster repair --node 0", 2, []string{"--partition and --node are needed"}},
-		{"cluster raise-format", 0, []string{"UPDATE_FORMAT to data format 2", "is done"}},
+		{"cluster raise-format", 0, []string{"UPDATE_FORMAT to data format 9", "is done"}},
 		{"cluster cancel", 1, []string{"payhub: cluster cancel: change 0 is not under way"}},
 		{"cluster recover", 2, []string{"either --lost-zone or --lost-nodes is needed"}},
 		{"cluster recover --lost-zone b --lost-nodes 2", 2, []string{"either --lost-zone or --lost-nodes is needed"}},

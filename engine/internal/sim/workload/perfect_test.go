@@ -234,7 +234,7 @@ func (m *member) decide() {
 		}
 	}
 	m.pushed = map[uint64]int{}
-	out := m.core.Decide(core.Input{Now: m.w.now, Format: 4, Seed: m.w.rng.Uint64(), Commands: m.inbox, Streams: m})
+	out := m.core.Decide(core.Input{Now: m.w.now, Seed: m.w.rng.Uint64(), Commands: m.inbox, Streams: m})
 	m.inbox = nil
 	if out.Batch != nil {
 		m.commit(out.Batch)
