@@ -126,13 +126,17 @@ func testKilledInTheMiddle(t *testing.T) {
 	s.CheckBooks()
 }
 
+// lookupRecords are those of a tenant with its own flows: one for each hour that a party's lookup is near, and the clock starts at 00:00.
+const lookupRecords = "payment-record:2"
+
 // The payer has its payment and the lookup that it calls. The payee has one instance for each of the scheme's three requests.
 func TestCallbacksOfAPaymentCostNoInstance(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		s := newSchemeWithoutLegs(t, nil)
 		s.fault(t, simhub.Fault{Kind: simhub.Late, Method: http.MethodPut, Share: 1, Delay: "10ms"}) // none overtakes its job's completion
 		var id string
-		const want = "mojaloop-incoming-transfer:1 mojaloop-party:1 mojaloop-party-lookup:1 mojaloop-quote:1 mojaloop-transfer:1"
+		const want = "mojaloop-incoming-transfer:1 mojaloop-party:1 mojaloop-party-lookup:1 mojaloop-quote:1 mojaloop-transfer:1 " +
+			lookupRecords
 		s.ExpectInstances(want, func() {
 			id = s.Begin("one", dev.TransferBody("10.50", "USD"))
 			if end, _ := s.AwaitEnd(id); end.TransferState != "COMMITTED" {

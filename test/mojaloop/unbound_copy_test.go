@@ -40,7 +40,8 @@ func TestAChangedCopyOfMojaloopTransferMustBeBound(t *testing.T) {
 		s.bindRetiredFlows(t)
 		// A callback that overtakes its job's completion would add an instance of the inbox.
 		s.fault(t, simhub.Fault{Kind: simhub.Late, Method: http.MethodPut, Share: 1, Delay: "10ms"})
-		const want = "mojaloop-incoming-transfer:1 mojaloop-party:1 mojaloop-party-lookup:1 mojaloop-quote:1 mojaloop-transfer:1"
+		const want = "mojaloop-incoming-transfer:1 mojaloop-party:1 mojaloop-party-lookup:1 mojaloop-quote:1 mojaloop-transfer:1 " +
+			lookupRecords
 		s.ExpectInstances(want, func() { expectEnd(t, s, s.Begin("new", body), "COMMITTED") })
 		awaitMoney(t, s, "green 979.00 (held 0.00), blue 21.00")
 		s.CheckBooks()
