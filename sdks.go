@@ -1,5 +1,7 @@
 // Package payhub embeds the sources of the connector SDKs and adapter libraries, which the scaffolds copy. It is at the root of the
 // module because go:embed cannot reach a parent folder. It has no API. To embed the server, use package hub.
+//
+// This package is not part of the supported API, and may change in any release.
 package payhub
 
 import (

@@ -1,4 +1,6 @@
 // Package flows holds the ready payment flows as BPMN files, which are their only source: open them in any Modeler.
+//
+// This package is not part of the supported API, and may change in any release.
 package flows
 
 import (

@@ -6,4 +6,6 @@
 // Nothing about a payment lives here. A request of the scheme starts an instance once, with the scheme's id as its key, before it is
 // answered 202; a callback is in the inbox before it is answered 200; what was answered before is read from the instance and said
 // again. Formats, ILP and signatures are in the packages below this one.
+//
+// This package is not part of the supported API, and may change in any release.
 package mojaloop

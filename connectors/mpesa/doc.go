@@ -5,4 +5,6 @@
 // caller waits for the callback, whose URL names the payment. That URL ends with a code that only M-PESA was told, because
 // callbacks are not signed; what a callback claims is confirmed by a query before it is believed. Result codes that nobody has
 // documented as a refusal are none.
+//
+// This package is not part of the supported API, and may change in any release.
 package mpesa

@@ -1,4 +1,6 @@
 // Package notify is the connector that tells people and systems about something: by e-mail, and by a signed webhook.
+//
+// This package is not part of the supported API, and may change in any release.
 package notify
 
 import (

@@ -14,4 +14,6 @@
 //	chain-<first number>/<partition>/<number>/…  the parts that a backup has added
 //
 // Nothing in the store says that a whole backup is complete: that follows from its partitions.
+//
+// This package is not part of the supported API, and may change in any release.
 package backup

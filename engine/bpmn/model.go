@@ -6,6 +6,8 @@
 //
 // The package is pure: no clock, no randomness, no goroutine. A graph is never
 // changed after Read returned it, so it may be shared freely.
+//
+// This package is not part of the supported API, and may change in any release.
 package bpmn
 
 import (

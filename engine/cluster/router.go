@@ -1,6 +1,8 @@
 // Package cluster knows where partitions are and takes commands, questions and mail to them: to this
 // node's own or to the node that leads the partition; it brings their jobs to the workers that are
 // connected here.
+//
+// This package is not part of the supported API, and may change in any release.
 package cluster
 
 import (

@@ -1,6 +1,8 @@
 // Package core is the engine as a pure state machine: commands, a time and a seed go in, a batch
 // comes out. It has no goroutine, clock, randomness or file; the same input on the same state
 // gives the same batch.
+//
+// This package is not part of the supported API, and may change in any release.
 package core
 
 import (

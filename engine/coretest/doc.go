@@ -36,4 +36,6 @@
 // element instance; without a number it is the oldest job of the element that can still be completed. A job that no worker
 // has is activated before it is completed, failed or given an error, except if a '!' follows its name. The word "unknown"
 // stands for a key that no engine has given out.
+//
+// This package is not part of the supported API, and may change in any release.
 package coretest

@@ -1,5 +1,7 @@
 // Package dataformat has the one number for the form of all that nodes keep and send each other: log, state, snapshots, mail
 // between partitions. What a program reads is its own matter; what is written the cluster decides (docs/adr/0033).
+//
+// This package is not part of the supported API, and may change in any release.
 package dataformat
 
 import "fmt"

@@ -4,6 +4,8 @@
 // both follow Zeebe 8.8, and in the DMN profile the standard. docs/reference/dmn.md lists the differences.
 //
 // The package is pure: time, randomness and the budget come from the [feel.Env], and imported models from [Options].
+//
+// This package is not part of the supported API, and may change in any release.
 package dmn
 
 import (

@@ -5,6 +5,8 @@
 // (ACTIVATING, COMPLETING, TERMINATING) and calls the behaviour, which does the element's own
 // work and records how far it got: activated and waiting, completed and gone on, terminated. A
 // step that fails leaves an incident; resolving it runs the same command again.
+//
+// This package is not part of the supported API, and may change in any release.
 package element
 
 import (

@@ -2,6 +2,8 @@
 // log's entries in order, hands their records on, and acknowledges through the log how far it
 // has come. It runs beside the partition and never holds it up. Delivery is at least once: after
 // a crash or a change of leader an exporter sees again what was not acknowledged yet.
+//
+// This package is not part of the supported API, and may change in any release.
 package export
 
 import (

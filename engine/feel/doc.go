@@ -11,4 +11,6 @@
 // budget that ran out.
 //
 // [Parser], [Type] and [Env.Run] let a host such as package dmn evaluate many texts as one.
+//
+// This package is not part of the supported API, and may change in any release.
 package feel

@@ -2,6 +2,8 @@
 // gateway_protocol.Gateway, one file per RPC, and payhub's own payhub.v1.Engine beside it.
 // It validates, turns requests into command records, routes them to partitions and turns
 // records into answers; what a command does is the engine's business.
+//
+// This package is not part of the supported API, and may change in any release.
 package gateway
 
 import (

@@ -1,6 +1,8 @@
 // Package meter counts what the leaders of partitions decide, as Prometheus figures with the names and labels of Zeebe's,
 // so that dashboards and alerts that were made for Zeebe go on. It sees each committed batch on the goroutine that
 // decides: a record costs it some ten nanoseconds.
+//
+// This package is not part of the supported API, and may change in any release.
 package meter
 
 import (

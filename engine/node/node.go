@@ -1,5 +1,7 @@
 // Package node is one node of a cluster: its log, its connections to other nodes, and the
 // partitions it holds, opened and closed as the cluster's configuration says.
+//
+// This package is not part of the supported API, and may change in any release.
 package node
 
 import (

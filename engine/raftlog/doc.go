@@ -9,4 +9,6 @@
 // The first error of a write or fsync is latched: afterwards nothing is ever acknowledged, because
 // the kernel may report success for data that it has dropped. The log is kept behind the index that
 // the state would restart from, and behind what exporters have not acknowledged.
+//
+// This package is not part of the supported API, and may change in any release.
 package raftlog

@@ -2,6 +2,8 @@
 // rejections, row changes, sends between partitions, and the codec of a batch, which is one
 // log entry. Names and numbers follow Zeebe's record stream, so that its exporters' consumers
 // read ours unchanged.
+//
+// This package is not part of the supported API, and may change in any release.
 package record
 
 // Type tells what a record is. The numbers are Zeebe's.

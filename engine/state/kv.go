@@ -4,6 +4,8 @@
 //
 // Every row's key starts with the byte of its table. The values are coded with record.Codec, one
 // layout per table, and are never changed in place.
+//
+// This package is not part of the supported API, and may change in any release.
 package state
 
 // Reader is an ordered map from byte strings to byte strings, as of the last applied batch. It

@@ -1,5 +1,7 @@
 // Package file keeps the audit stream in files: JSON lines, in a folder for each partition. A file that is full is
 // compressed and noted in a signed manifest. Whatever stops payhub, each item is there once (docs/reference/exporters.md).
+//
+// This package is not part of the supported API, and may change in any release.
 package file
 
 import (

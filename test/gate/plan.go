@@ -19,17 +19,18 @@ var (
 	elsewhere = anyPackage(`test/tidy`, `test/chaos`)
 	// sequential gains nothing from the race detector: it has no goroutines, or tests another process. The kit amstest runs with the
 	// race detector in the tests of the adapters, and a history takes one step at a time.
-	sequential = anyPackage(`adapters/ams/amstest`, `engine/(record|feel|bpmn|dmn|state|core|delivery|steady|sim|sim/workload)`,
-		`internal/payment`, `test/(bench|clients|dist|docs|gate|histories|keycloak|node|production|years)`)
+	sequential = anyPackage(`adapters/ams/amstest`, `engine/(record|feel|bpmn|dmn|state|core)`,
+		`engine/internal/(delivery|steady|sim|sim/workload)`, `internal/payment`,
+		`test/(bench|clients|dist|docs|gate|histories|keycloak|node|production|years)`)
 	// slowUnderRace starts whole hubs or their stores, which the race detector slows about tenfold. `make test-race` runs a selection of
 	// scenarios through the same code, and `make torture` runs these packages with the race detector.
 	slowUnderRace = anyPackage(`adapters/ams/fineract`, `internal/ops/opsstore`, `internal/ops`,
-		`hub/(api|operations|internal/(operators/backoffice|books/reconcile))`,
+		`hub/internal/(clients/api|operators/backoffice|books/reconcile)`,
 		`hub/internal/(cli|execution/executor|authoring/scenario)`, `test/(badday|payments|shipped)`)
 	// processes starts real programs and servers.
 	processes = anyPackage(`internal/sim/chaos/.*`, `test/(badinput|camunda|chaos/.*|connectors|crash|kafka|oracle|planted|upgrade)`)
 	// longScenarios are whole hubs too, and together would take `make test` past its eight minutes.
-	longScenarios = anyPackage(`test/(access|actions|inbox|mobile|mojaloop|phee|phee/live|rails)`)
+	longScenarios = anyPackage(`test/(access|actions|mobile|mojaloop|phee|phee/live|rails)`, `hub/internal/orders/inbox/scenarios`)
 	// clusters runs Raft over real sockets and timers, and so has priority over everything that runs beside it.
 	clusters = anyPackage(`engine/node`, `test/cluster`)
 )
@@ -87,7 +88,8 @@ func goTest(arguments ...[]string) []string {
 var startsPrograms = regexp.MustCompile(`"os/exec"|PAYHUB_BIN|/test/payments/dev"|/test/(chaos/fleet|demo|executable)"`)
 
 // cacheable starts other programs only in later tiers, or starts only its own test binary.
-var cacheable = anyPackage(`adapters/ams/ledger`, `exporter/(elasticsearch|opsstore)`, `hub/internal/execution/executor`)
+var cacheable = anyPackage(`adapters/ams/ledger`, `exporter/elasticsearch`, `internal/ops/opsstore`,
+	`hub/internal/execution/executor`)
 
 var (
 	runnable  = regexp.MustCompile(`(?m)^func (Test\w*\(\w+ \*testing\.T\)|Fuzz|Example)`)

@@ -13,9 +13,9 @@ type Allowance struct {
 // Allowed are the exceptions. The list may only shrink: an entry that is no longer needed fails
 // the test, and a new one needs maxAllowed to be raised, which a reviewer sees.
 var Allowed = []Allowance{
-	{"type-size", "hub/internal/config/tenant.Tenant", "its released fields cannot be grouped, and callers set them by name"},
-	{"type-size", "adapters/mojaloop.Options", "its 20 released fields cannot be grouped, and callers set them by name"},
-	{"type-size", "internal/ops.Transfer", "its released fields cannot be grouped, and callers read them by name"},
+	{"type-size", "hub/internal/config/tenant.Tenant", "it mirrors a tenant's settings, which are a list by nature"},
+	{"type-size", "adapters/mojaloop.Options", "it mirrors the settings below mojaloop, which are a list by nature"},
+	{"type-size", "internal/ops.Transfer", "it is one row, with the flat fields that the operations API sends"},
 	{"type-size", "engine/record.Job", "the members of Zeebe's record, which are exported flat"},
 	{"type-size", "engine/record.UserTask", "the members of Zeebe's record, which are exported flat"},
 }

@@ -3,6 +3,8 @@
 //	func TestConformance(t *testing.T) { amstest.Run(t, newSubject) }
 //
 // A row that a system's declared capabilities do not cover is skipped and says so. Every row gets a fresh system.
+//
+// This package is not part of the supported API, and may change in any release.
 package amstest
 
 import (

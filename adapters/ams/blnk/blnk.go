@@ -10,6 +10,8 @@
 // although a scheme may still commit. A part of a hold is never committed, although Blnk can: such a commit has no reference, so
 // sent twice it would debit twice. A balance that is kept at another precision than Options.Precision is rejected.
 // Blnk has no standing of an account and no fees. What Blnk lacks beside that is added by package guard.
+//
+// This package is not part of the supported API, and may change in any release.
 package blnk
 
 import (

@@ -26,6 +26,8 @@
 // account is blocked (the booking is refused until it is unblocked); part of a hold cannot be booked; Fineract
 // takes the charge that is in force at the booking, whatever was held; and whoever uses the interoperation API beside payhub with
 // payhub's transfer codes goes past the fence.
+//
+// This package is not part of the supported API, and may change in any release.
 package fineract
 
 import (

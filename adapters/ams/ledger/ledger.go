@@ -4,6 +4,8 @@
 // Every movement is a journal of entries that sums to zero: a customer's account on one side, the institution's clearing account
 // of the currency ("clearing:USD", what it owes to or is owed by the scheme) on the other. An answer is given only after the
 // commit that holds it has been fsynced; what arrives while a commit is under way goes into the next one together.
+//
+// This package is not part of the supported API, and may change in any release.
 package ledger
 
 import (

@@ -2,6 +2,8 @@
 // 1.0, 1.1 and 2.0, headers, data formats, error codes, and the body of every resource. It is pure: it reads and writes bytes and
 // talks to nobody. Rules are those of the API Definition v2.0 (its section numbers equal those of v1.1) and, where the hub's own
 // libraries are stricter, theirs. Unknown fields and headers are tolerated (§3.3.2); what is known must be right.
+//
+// This package is not part of the supported API, and may change in any release.
 package fspiop
 
 import (

@@ -3,6 +3,8 @@
 // 4 for ISO 20022. Only the payee makes and repeats fulfilments, so only it needs the secret; everybody can check one.
 //
 // Where the reference library lies this one refuses: amounts beyond uint64, which it wraps, and parts of a minor unit, which it cuts.
+//
+// This package is not part of the supported API, and may change in any release.
 package ilp
 
 import (

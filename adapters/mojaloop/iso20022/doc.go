@@ -12,4 +12,6 @@
 //
 // Encode is a function of its arguments alone, so a resend has the same bytes on every node. It reports the fields that ISO 20022 has no
 // place for, and fails if one of them is an amount. Decode leaves the validation of values to package fspiop.
+//
+// This package is not part of the supported API, and may change in any release.
 package iso20022

@@ -1,6 +1,8 @@
 // Package jws signs and verifies messages of a Mojaloop scheme (API Signature v1.1): a JSON Web Signature whose payload, the body, is
 // detached, and whose protected header repeats method, resource, sender and receiver, so that none of them can be changed on the way.
 // Every request with a body is signed: POST, PUT and PATCH. What is signed are the bytes of the body as they are sent.
+//
+// This package is not part of the supported API, and may change in any release.
 package jws
 
 import (

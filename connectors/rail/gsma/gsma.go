@@ -2,6 +2,8 @@
 // the balance and the statement. The messages and the table of codes are those of package connectors/gsma, and gsmasim is its simulator.
 //
 // X-CorrelationID is the idempotency key. A callback is unsigned, so it only causes a query.
+//
+// This package is not part of the supported API, and may change in any release.
 package gsma
 
 import (

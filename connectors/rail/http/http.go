@@ -3,6 +3,8 @@
 //
 // Only a response with the status 200 and a listed state says anything about an operation. A request is not sent only if no
 // connection was ever made for it. Everything else is an unknown outcome.
+//
+// This package is not part of the supported API, and may change in any release.
 package http
 
 import (

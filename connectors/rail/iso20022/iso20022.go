@@ -4,6 +4,8 @@
 // query, so every outcome comes in a file: pain.002 rejects or settles, a booked camt entry settles or returns, and pacs.004 returns.
 //
 // Its tests are the files iso20022_*_test.go of package rail.
+//
+// This package is not part of the supported API, and may change in any release.
 package iso20022
 
 import (

@@ -3,6 +3,8 @@
 //
 // Daraja gives the outcome of a payout only in a callback, and its status query responds in a callback too. It has no documented
 // "not found", so a query never returns None.
+//
+// This package is not part of the supported API, and may change in any release.
 package mpesa
 
 import (

@@ -1,6 +1,8 @@
 // Package mtn is the rail of MTN MoMo in one country: collections, payouts, refunds, name lookup and the balance.
 //
 // X-Reference-Id is the idempotency key. A callback is unsigned and sent once, so it only causes a query.
+//
+// This package is not part of the supported API, and may change in any release.
 package mtn
 
 import (

@@ -1,5 +1,7 @@
 // Package template shows handlers to people who model processes: as an element template of Camunda Modeler, and as a
 // page of documentation. Both are made from the handler's input and output types, so that they cannot lie.
+//
+// This package is not part of the supported API, and may change in any release.
 package template
 
 import (

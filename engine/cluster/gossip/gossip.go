@@ -1,6 +1,8 @@
 // Package gossip finds the nodes of a cluster and carries small facts between them, over
 // hashicorp/memberlist: who is alive, under which addresses, and what was last said under a name. What
 // it says is a hint that is soon right everywhere; what must not be wrong lies in a partition's log.
+//
+// This package is not part of the supported API, and may change in any release.
 package gossip
 
 import (

@@ -9,6 +9,8 @@
 //
 // A node is called by its server id. Where it is reached is asked for every connection, and a
 // connection is only given out when the node at the other end is exactly the one that was called.
+//
+// This package is not part of the supported API, and may change in any release.
 package link
 
 import (

@@ -1,6 +1,8 @@
 // Package placement decides which node has which partition: the distribution a cluster starts with,
 // and the plans that bring it to another one while it runs. It is pure: who carries a plan out, and
 // where the document lies, is not its concern.
+//
+// This package is not part of the supported API, and may change in any release.
 package placement
 
 import (

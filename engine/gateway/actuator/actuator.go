@@ -1,6 +1,8 @@
 // Package actuator serves the management endpoints of a node, under /actuator: what Zeebe's brokers and
 // gateways serve there, with its paths, statuses and JSON, and the recovery of a cluster, which is
 // payhub's own. One file per endpoint.
+//
+// This package is not part of the supported API, and may change in any release.
 package actuator
 
 import (

@@ -2,6 +2,8 @@
 //
 // A command is a call of the gRPC gateway in the same process, so that it is checked, routed and refused in one place,
 // with the same words. What is read comes from Queries, which stand a little behind the log.
+//
+// This package is not part of the supported API, and may change in any release.
 package rest
 
 import (

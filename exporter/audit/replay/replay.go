@@ -1,5 +1,7 @@
 // Package replay goes through the life of a process instance again, from its records in the audit stream alone: each
 // step with its time, and the variables as they were then.
+//
+// This package is not part of the supported API, and may change in any release.
 package replay
 
 import (

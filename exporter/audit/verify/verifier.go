@@ -1,6 +1,8 @@
 // Package verify tells whether what a sink holds of the audit stream is all that payhub sent, as it was sent
 // (docs/guides/integrate/audit.md). The Verifier is fed with items by the reader of a topic, files or an
 // index; it reads nothing itself, and it needs the public key only.
+//
+// This package is not part of the supported API, and may change in any release.
 package verify
 
 import (

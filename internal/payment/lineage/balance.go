@@ -73,12 +73,6 @@ func (l *Lineage) Refunded() (sum money.Amount) {
 	return sum
 }
 
-// Corrected returns the minor units that corrections, and reversals that have followed their money here, have taken from the payee.
-func (l *Lineage) Corrected() int64 {
-	free := l.with(func(d Draw) bool { return d.Corrects(payment.PayeeLeg) }).Leg(payment.PayeeLeg).Free
-	return l.Payment.Leg(payment.PayeeLeg).Amount.Minor - free.Minor
-}
-
 // Changes counts the payments that have changed the balances. It never falls.
 func (l *Lineage) Changes() (count int32) {
 	for _, d := range l.Select(Draw.isCommitted) {

@@ -32,24 +32,29 @@ func RefundStatus(ctx context.Context, engine Engine, r observer.Refund) (contra
 	return contract.Status{State: contract.Received}, err
 }
 
+// RefundEngine is an [Engine] that can also append to a payment's journal.
+type RefundEngine interface {
+	Engine
+	observer.Appender
+}
+
 // ReserveRefund appends a refund to the journal of a payment, or returns ErrOverRefund. Every other refund counts unless it is
 // ABORTED. Call it again before an ABORTED refund is posted late: the compare-and-append orders that with new refunds.
 // It returns sdk.ErrNotFound if the payment has no journal.
-func ReserveRefund(ctx context.Context, engine Engine, original sdk.OnceKey, refund observer.Refund) error {
-	journals, ok := engine.(observer.Appender)
+func ReserveRefund(ctx context.Context, engine RefundEngine, original sdk.OnceKey, refund observer.Refund) error {
 	for {
 		view, err := engine.Lookup(ctx, original)
 		if err != nil {
 			return err
 		}
 		p := observer.Of(view)
-		if !ok || p.Length == 0 {
+		if p.Length == 0 {
 			return fmt.Errorf("%w: the payment has no journal", sdk.ErrNotFound)
 		}
 		if err := fits(ctx, engine, p, refund); err != nil {
 			return err
 		}
-		_, _, err = journals.AppendJournal(ctx,
+		_, _, err = engine.AppendJournal(ctx,
 			sdk.Append{Instance: view.Key, Name: observer.EntryRefund, Variables: refund, Sequence: p.Length + 1})
 		if !errors.Is(err, sdk.ErrJournalMoved) {
 			return err

@@ -12,13 +12,14 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/phee/current"
+	"github.com/payhub/payhub/internal/phee/late"
 	"github.com/payhub/payhub/internal/phee/observer"
 )
 
 // WithinTerms returns systems that reject the credit of a running payment if it is more than the payment's amount, if less than that
 // is held, or if an account is not its party's. The credit is the step that a flow cannot take back, so one lookup before it protects the
 // whole payment. Payments are looked up under apis; one without a journal or with a currency exchange is not checked.
-func WithinTerms(systems Systems, engine current.Engine, apis ...string) Systems {
+func WithinTerms(systems Systems, engine late.Binder, apis ...string) Systems {
 	return func(tenant string) (ams.System, bool) {
 		system, known := systems(tenant)
 		if !known {
@@ -30,7 +31,7 @@ func WithinTerms(systems Systems, engine current.Engine, apis ...string) Systems
 
 type bounded struct {
 	ams.System
-	engine current.Engine
+	engine late.Binder
 	apis   []string
 	tenant string
 }
@@ -99,13 +100,10 @@ func (b bounded) withOwnKey(ctx context.Context, key ams.Reference, send func() 
 // claim returns sdk.ErrKeyReused if a key belongs to another payment. A key with the payment's id needs no claim.
 func (b bounded) claim(ctx context.Context, key ams.Reference) error {
 	of, known := observer.JobOf(ctx)
-	binder, binds := b.engine.(interface {
-		Bind(ctx context.Context, key sdk.OnceKey, processInstanceKey int64) error
-	})
-	if !known || !binds || key.Check() != nil || strings.Contains(string(key), of.Payment.Terms.TransactionID) {
+	if !known || key.Check() != nil || strings.Contains(string(key), of.Payment.Terms.TransactionID) {
 		return nil
 	}
-	if err := binder.Bind(ctx, sdk.OnceKey{Tenant: b.tenant, API: apiOperationKey, Key: string(key)}, of.Owner); err != nil {
+	if err := b.engine.Bind(ctx, sdk.OnceKey{Tenant: b.tenant, API: apiOperationKey, Key: string(key)}, of.Owner); err != nil {
 		return fmt.Errorf("claim the key %s: %w", key, err)
 	}
 	return nil

@@ -36,6 +36,10 @@ func (o onePayment) Lookup(context.Context, sdk.OnceKey) (sdk.InstanceView, erro
 	}}, o.err
 }
 
+func (onePayment) Bind(context.Context, sdk.OnceKey, int64) error { return nil }
+
+func (lookedUp) Bind(context.Context, sdk.OnceKey, int64) error { return nil }
+
 // lookedUp is onePayment with the results of its lookups.
 type lookedUp struct{ payer, payee string }
 

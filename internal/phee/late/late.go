@@ -17,6 +17,12 @@ type Engine interface {
 	Lookup(ctx context.Context, key sdk.OnceKey) (sdk.InstanceView, error)
 }
 
+// Binder is an [Engine] that also makes further keys lead to an instance.
+type Binder interface {
+	Engine
+	Bind(ctx context.Context, key sdk.OnceKey, processInstanceKey int64) error
+}
+
 // Outcome is what a payment is after something came about it that had been given up.
 type Outcome struct {
 	contract.Status

@@ -45,7 +45,7 @@ const apiRequestsSettled = "mojaloop.requests.settled"
 // Claim reports whether a transfer counts for a request to pay that it is linked to only by the payer's response, which named the
 // transaction id. A transfer counts for one request: the one that its quote named, or else the first that claims it. transaction
 // is that id as a key among the requests to pay.
-func Claim(ctx context.Context, engine Engine, transaction sdk.OnceKey, transfer, request int64) (bool, error) {
+func Claim(ctx context.Context, engine Binder, transaction sdk.OnceKey, transfer, request int64) (bool, error) {
 	if _, err := engine.Lookup(ctx, transaction); !errors.Is(err, sdk.ErrNotFound) { // the id is that of another request
 		return false, err
 	}
@@ -53,13 +53,7 @@ func Claim(ctx context.Context, engine Engine, transaction sdk.OnceKey, transfer
 	if owner, err := engine.Lookup(ctx, key); !errors.Is(err, sdk.ErrNotFound) {
 		return err == nil && owner.Key == request, err
 	}
-	binder, ok := engine.(interface {
-		Bind(ctx context.Context, key sdk.OnceKey, processInstanceKey int64) error
-	})
-	if !ok {
-		return false, sdk.ErrNotSupported
-	}
-	err := binder.Bind(ctx, key, request)
+	err := engine.Bind(ctx, key, request)
 	if errors.Is(err, sdk.ErrKeyReused) {
 		return false, nil
 	}

@@ -11,7 +11,7 @@ import (
 
 // ended is an engine with one payment, which has ended with these variables. It has no other call than the look-up.
 type ended struct {
-	reaper.Engine
+	reaper.Recorder
 	variables string
 }
 

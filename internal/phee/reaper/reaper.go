@@ -27,6 +27,12 @@ type Engine interface {
 	Lookup(ctx context.Context, key sdk.OnceKey) (sdk.InstanceView, error)
 }
 
+// Recorder is an [Engine] that also records the status of an ended payment.
+type Recorder interface {
+	Engine
+	current.Journals
+}
+
 // Payments say what became of a payment: an answer of contract.JobHoldPayment.
 type Payments func(ctx context.Context, tenant, transactionID string) (contract.HoldPaymentResult, error)
 
@@ -70,7 +76,7 @@ func Handlers(options Options) []sdk.Handler {
 
 // Lookups finds payments in the engine under the namespaces that they are started in, e.g. transfer: their key there is the
 // transaction id.
-func Lookups(engine Engine, apis ...string) Payments {
+func Lookups(engine current.Journals, apis ...string) Payments {
 	return func(ctx context.Context, tenant, transactionID string) (contract.HoldPaymentResult, error) {
 		view, err := current.Find(ctx, engine, tenant, transactionID, apis)
 		if errors.Is(err, sdk.ErrNotFound) {
@@ -89,12 +95,11 @@ func Lookups(engine Engine, apis ...string) Payments {
 }
 
 // recordStatus pins or unpins an ended payment, so that one with an open hold does not expire where no operations store watches it.
-func recordStatus(ctx context.Context, engine Engine, view sdk.InstanceView) error {
-	journals, able := engine.(current.Journals)
-	if !able || !view.Ended || len(view.Journal) == 0 {
+func recordStatus(ctx context.Context, engine current.Journals, view sdk.InstanceView) error {
+	if !view.Ended || len(view.Journal) == 0 {
 		return nil
 	}
-	return current.Record(ctx, journals, view.Key)
+	return current.Record(ctx, engine, view.Key)
 }
 
 // LocalScheme is the scheme between tenants of one hub: the payee's account system says whether it was credited. A credit of

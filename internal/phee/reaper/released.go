@@ -35,7 +35,7 @@ func holdReleased(released Released) sdk.Handler {
 }
 
 // Tells passes releases on, for payments under these namespaces. Of a payment that the engine does not have nobody is told.
-func Tells(engine Engine, changed Changed, apis ...string) Released {
+func Tells(engine Recorder, changed Changed, apis ...string) Released {
 	return func(ctx context.Context, tenant, transactionID string) error {
 		view, err := current.Find(ctx, engine, tenant, transactionID, apis)
 		if errors.Is(err, sdk.ErrNotFound) {

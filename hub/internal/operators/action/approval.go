@@ -12,11 +12,6 @@ import (
 	"github.com/payhub/payhub/internal/ops"
 )
 
-// NeedsApproval reports whether an action of a kind waits for a second user. An unknown kind does under maker-checker.
-func (s *Service) NeedsApproval(name contract.ActionKind) bool {
-	return s.needsApproval(s.kinds[name].Rules, contract.ActionDetails{})
-}
-
 func (s *Service) needsApproval(kind Rules, details contract.ActionDetails) bool {
 	if kind.Approval == Always {
 		return true

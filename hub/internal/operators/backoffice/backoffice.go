@@ -172,9 +172,6 @@ func declareKinds(d Dependencies, actions *action.Service) (k kinds) {
 // Handlers serve the jobs of actions.
 func (a *API) Handlers() []sdk.Handler { return a.actions.Handlers() }
 
-// NeedsApproval reports whether an action of a kind waits for a second operator.
-func (a *API) NeedsApproval(kind contract.ActionKind) bool { return a.actions.NeedsApproval(kind) }
-
 // UseApproval is [admin.Kinds.UseApproval].
 func (a *API) UseApproval(ctx context.Context, by string, c admin.Command) (string, error) {
 	id, err := a.kinds.admin.UseApproval(ctx, by, c)

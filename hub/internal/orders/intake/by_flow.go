@@ -30,7 +30,7 @@ func (s *Service) SubmitForFlow(ctx context.Context, o FlowOrder) error {
 	if err != nil {
 		return err
 	}
-	if r.Legacy != nil { // A flow without legs would not hold the payment to its authority.
+	if r.Observed != nil { // A flow without legs would not hold the payment to its authority.
 		requireLegs(&r, o.Tenant)
 	}
 	r.Once.BodyHash = Hash(o.Content)
@@ -46,7 +46,7 @@ func (s *Service) SubmitForFlow(ctx context.Context, o FlowOrder) error {
 }
 
 func requireLegs(r *Request, owner tenant.Tenant) {
-	r.Legacy = nil
+	r.Observed = nil
 	if owner.Scheme == tenant.SchemeMojaloop {
 		r.Terms.PayeeTenant, r.Terms.PayeeRail = "", tenant.SchemeMojaloop
 	}

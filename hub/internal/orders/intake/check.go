@@ -70,7 +70,7 @@ func (s *Starter) FinishRoute(ctx context.Context, r *Request) error {
 	if err := s.bypassScheme(ctx, r); err != nil {
 		return err
 	}
-	if owner, _ := s.tenants.Get(r.Terms.Owner()); r.Legacy != nil {
+	if owner, _ := s.tenants.Get(r.Terms.Owner()); r.Observed != nil {
 		*r, _ = r.withLegs(owner)
 	}
 	return decideRoute(ctx, s.Client, s.tenants, &r.Terms)

@@ -15,12 +15,6 @@ import (
 	"github.com/payhub/payhub/internal/payment/lineage"
 )
 
-// CorrectionFormat is the first data format in which every node knows corrections and receivables.
-const CorrectionFormat = 6
-
-// UndoFormat is the first one in which every node knows undone returns, supplements, and refunds from a later holder.
-const UndoFormat = 7
-
 // Correction draws on one leg of a payment. It moves the money of a credit elsewhere, or recovers a receivable.
 type Correction struct {
 	// Key is the idempotency key.

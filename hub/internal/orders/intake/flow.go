@@ -17,8 +17,8 @@ func (s *Starter) startEither(ctx context.Context, r Request) (sdk.Instance, boo
 	owner, _ := s.tenants.Get(r.Terms.Owner())
 	withLegs, possible := r.withLegs(owner)
 	if possible {
-		if r.Legacy.PayerCurrency != "" {
-			withLegs.Terms = withConversion(withLegs.Terms, owner, r.Legacy.PayerCurrency)
+		if r.Observed.PayerCurrency != "" {
+			withLegs.Terms = withConversion(withLegs.Terms, owner, r.Observed.PayerCurrency)
 		}
 		instance, created, err := s.withLegs(ctx, withLegs)
 		if hasLegs(r.Once.ProcessID) || !errors.Is(err, sdk.ErrNoSteps) {
@@ -46,7 +46,7 @@ func (r Request) withLegs(owner tenant.Tenant) (_ Request, possible bool) {
 		return r, false
 	}
 	if owner.Scheme != tenant.SchemeMojaloop {
-		r.Terms.Legs = r.Legacy.recordedLegs(r.Terms)
+		r.Terms.Legs = r.Observed.recordedLegs(r.Terms)
 		return r, r.Terms.PayeeTenant != ""
 	}
 	r.Terms.PayeeTenant, r.Terms.PayeeRail = "", tenant.SchemeMojaloop
@@ -65,9 +65,9 @@ func (s *Starter) checkBinding(ctx context.Context, r Request) error {
 		return s.RequireBinding(ctx, owner, tenant.PurposeIncomingTransfer)
 	case r.Once.API == journal.APIGSMATransfer:
 		return s.RequireBinding(ctx, owner, tenant.PurposeGSMATransfer)
-	case r.Once.API == journal.APICollection && r.Legacy != nil:
+	case r.Once.API == journal.APICollection && r.Observed != nil:
 		return s.RequireBinding(ctx, owner, tenant.PurposeCollection)
-	case r.Once.ProcessID == owner.Flow && (r.Legacy != nil || waits):
+	case r.Once.ProcessID == owner.Flow && (r.Observed != nil || waits):
 		return s.RequireBinding(ctx, owner, tenant.PurposeTransfer)
 	}
 	return nil

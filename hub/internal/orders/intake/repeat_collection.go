@@ -11,9 +11,6 @@ import (
 	"github.com/payhub/payhub/internal/payment/journal"
 )
 
-// WaitsFormat is the first data format in which every node knows a flow's questions, its repeats and the outcomes of its starts.
-const WaitsFormat = 7
-
 // CollectionRepeat is the order by which a flow tries its failed collection again.
 type CollectionRepeat struct {
 	Tenant tenant.Tenant

@@ -3,25 +3,12 @@ package intake
 import (
 	"context"
 	"crypto/sha256"
-	"errors"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
 )
-
-// ErrReturnsNeedFormat means that some node may not know returns yet.
-var ErrReturnsNeedFormat = errors.New("returns need data format 4: finish the upgrade with payhub cluster raise-format")
-
-// CheckReturns returns an error unless every node can read a return.
-func CheckReturns(ctx context.Context, client *sdk.Client) error {
-	rules, err := Rules(ctx, client)
-	if err == nil && rules == payment.FirstRules {
-		return ErrReturnsNeedFormat
-	}
-	return err
-}
 
 // Return starts the payment that books a return, once for its key. The money has already moved, so the payment gets none of its
 // tenant's flows, hooks and limits, and no load is shed.

@@ -138,9 +138,9 @@ func routeToInstitution(o Order, r *Request, institution string) (err error) {
 	r.Terms.PayeeTenant, r.Counterparty, r.NamesDFSP = institution, institution, !unnamed
 	switch mustStop := o.Confirm || r.Terms.ExecuteAt != 0; {
 	case !mustStop: // a flow without legs would not stop, so it must not start
-		r.Legacy = &Legacy{FeesOnTop: overScheme && o.Details.AmountType == "RECEIVE"}
+		r.Observed = &Observed{FeesOnTop: overScheme && o.Details.AmountType == "RECEIVE"}
 		if o.converts() {
-			r.Legacy.PayerCurrency = o.PayerCurrency
+			r.Observed.PayerCurrency = o.PayerCurrency
 		}
 	case overScheme:
 		r.Terms.PayeeTenant, r.Terms.PayeeRail = "", tenant.SchemeMojaloop
@@ -156,7 +156,7 @@ func routeCollection(o Order, r *Request) (err error) {
 	if o.Tenant.HasRail(o.collectsOn()) {
 		r.Terms.PayerRail = o.collectsOn()
 	} else {
-		purpose, r.Legacy = tenant.PurposeCollection, &Legacy{}
+		purpose, r.Observed = tenant.PurposeCollection, &Observed{}
 	}
 	r.Once.ProcessID, err = FlowFor(o.Tenant, purpose, "{scheme}", o.Via, "{ams}", o.Channel.AccountSystem)
 	if err != nil && len(o.Tenant.Rails) > 0 {

@@ -37,7 +37,7 @@ func (s *Service) routeGSMA(o Order, r *Request) error {
 		return err
 	}
 	r.Once.ProcessID, r.Once.BodyHash = flow, o.hash(institution)
-	r.Terms.PayeeTenant, r.Counterparty, r.Legacy = institution, institution, &Legacy{}
+	r.Terms.PayeeTenant, r.Counterparty, r.Observed = institution, institution, &Observed{}
 	return noFlow
 }
 

@@ -78,7 +78,7 @@ func (s *Starter) bypassScheme(ctx context.Context, r *Request) error {
 	if own, err := s.OwnCustomer(ctx, owner.ID, payee, r.Terms.Amount.Currency); !own {
 		return err
 	}
-	r.Once.ProcessID, r.Legacy = contract.PaymentBetweenAccounts, nil
+	r.Once.ProcessID, r.Observed = contract.PaymentBetweenAccounts, nil
 	r.Terms.PayeeTenant, r.Terms.PayeeRail = owner.ID, ""
 	r.Terms.Route, r.Terms.Reroute = nil, false
 	return nil
@@ -88,7 +88,7 @@ func (s *Starter) bypassScheme(ctx context.Context, r *Request) error {
 func (r Request) isPlainTransfer() bool {
 	t := r.Terms
 	routed := t.RoutedBy != "" || cmp.Or(t.PayeeRail, tenant.SchemeMojaloop) != tenant.SchemeMojaloop
-	converts := r.Legacy != nil && r.Legacy.PayerCurrency != ""
+	converts := r.Observed != nil && r.Observed.PayerCurrency != ""
 	follows := t.Kind != "" || t.RefundOf != "" || len(t.Legs) > 0
 	return t.PayerRail == "" && !routed && !converts && !follows
 }

@@ -74,7 +74,7 @@ func (s *Starter) Start(ctx context.Context, r Request) (_ sdk.Instance, created
 	if err := s.pin(ctx, &r.Once); err != nil {
 		return sdk.Instance{}, false, err
 	}
-	if r.Legacy != nil {
+	if r.Observed != nil {
 		return s.startEither(ctx, r)
 	}
 	instance, created, err := s.withLegs(ctx, r)
@@ -155,7 +155,7 @@ func (s *Starter) checkAvailable(r Request) error {
 		return nil
 	}
 	ran, _ := s.ranWithLegs.Load(r.Once.ProcessID)
-	getsLegs := r.Legacy == nil || ran == true || hasLegs(r.Once.ProcessID)
+	getsLegs := r.Observed == nil || ran == true || hasLegs(r.Once.ProcessID)
 	if !getsLegs {
 		return nil
 	}
@@ -237,8 +237,8 @@ type Request struct {
 	Superseded bool
 	// Validate checks the terms of a payment with legs after routing. It may be nil.
 	Validate func(context.Context, payment.Terms) error
-	// Legacy is nil if only a flow with legs can run the payment.
-	Legacy *Legacy
+	// Observed is nil if only a flow with legs can run the payment.
+	Observed *Observed
 
 	// callerFallsBack is true if the caller starts a flow without legs itself when it gets sdk.ErrNoSteps.
 	callerFallsBack bool
@@ -252,8 +252,8 @@ func (r Request) Unprepared() sdk.Once {
 		return r.Once
 	}
 	r.Once.Journal = journal.Open(r.Terms)
-	if r.Legacy != nil {
-		r.Once.Journal = r.Legacy.journal(r.Terms)
+	if r.Observed != nil {
+		r.Once.Journal = r.Observed.journal(r.Terms)
 	}
 	if r.Superseded {
 		r.Once.ProcessID, r.Once.Journal = flows.PaymentRecord, nil

@@ -15,14 +15,14 @@ import (
 	"github.com/payhub/payhub/internal/phee/observer"
 )
 
-// Legacy is what a flow without legs needs besides the terms. The fields are those of [observer.Terms].
-type Legacy struct {
+// Observed is what a flow without legs needs besides the terms. The fields are those of [observer.Terms].
+type Observed struct {
 	PayerCurrency              string
 	FeesOnTop                  bool
 	PayerAccount, PayeeAccount string
 }
 
-func (l Legacy) terms(t payment.Terms) observer.Terms {
+func (l Observed) terms(t payment.Terms) observer.Terms {
 	return observer.Terms{
 		TransactionID: t.TransactionID, Tenant: t.Tenant, PayeeTenant: t.PayeeTenant, Payer: t.Payer, Payee: t.Payee, Amount: t.Amount,
 		CorrelationID: t.CorrelationID, RefundOf: t.RefundOf, CreatedBy: t.CreatedBy, CheckPostings: true,
@@ -30,10 +30,10 @@ func (l Legacy) terms(t payment.Terms) observer.Terms {
 	}
 }
 
-func (l Legacy) journal(t payment.Terms) *sdk.Journal { return l.terms(t).Journal() }
+func (l Observed) journal(t payment.Terms) *sdk.Journal { return l.terms(t).Journal() }
 
 // recordedLegs returns the legs of a refund whose original has none, and nil for any other payment.
-func (l Legacy) recordedLegs(t payment.Terms) []payment.Leg {
+func (l Observed) recordedLegs(t payment.Terms) []payment.Leg {
 	if l.PayerAccount == "" && l.PayeeAccount == "" {
 		return nil
 	}

@@ -5,7 +5,6 @@ import (
 	"errors"
 
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/internal/records/archive"
 	"github.com/payhub/payhub/hub/internal/records/refund"
 	"github.com/payhub/payhub/hub/internal/records/register"
@@ -93,9 +92,6 @@ func (s Service) bookNext(ctx context.Context, p *payment.Payment) (isDone bool,
 }
 
 func (s Service) reportExpired(ctx context.Context, p *payment.Payment, r payment.Return) (payment.Booking, error) {
-	if err := intake.CheckReturns(ctx, s.Engine); err != nil {
-		return payment.Booking{}, err
-	}
 	if s.Archive == nil {
 		return payment.Booking{}, archive.ErrUnavailable
 	}
