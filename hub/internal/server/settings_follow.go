@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/engine/dataformat"
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/records/settings"
 	"github.com/payhub/payhub/internal/platform/network"
@@ -28,6 +29,8 @@ type follower struct {
 	settings.Log
 	// turn is held while a generation is built or swapped. It is a channel so that the wait can be cancelled.
 	turn chan struct{}
+	// isRaised is true once the cluster is known to write a data format that this version does.
+	isRaised bool
 }
 
 // start starts the first generation. If the latest settings cannot be read or built, the node starts on its file, takes no jobs and
@@ -116,6 +119,9 @@ func (f *follower) catchUp(ctx context.Context) time.Duration {
 	reading, cancel := context.WithTimeout(ctx, settingsTimeout)
 	defer cancel()
 	readAt := time.Now()
+	if !f.mayWrite(reading) {
+		return rereadInterval
+	}
 	history, err := f.History(reading)
 	if err != nil {
 		return rereadInterval
@@ -132,6 +138,23 @@ func (f *follower) catchUp(ctx context.Context) time.Duration {
 		f.root.log.Error("this node accepts no payments until it has the latest settings", "error", err)
 	}
 	return rebuildInterval
+}
+
+// mayWrite holds a process back while the cluster behind hub.gateway is not upgraded, because its nodes would misread this version's
+// payments. A member of the cluster, and its gateways, wait for that before they start.
+func (f *follower) mayWrite(ctx context.Context) bool {
+	if f.isRaised || f.root.Hub.Gateway == "" || f.root.workers.client == nil {
+		return true
+	}
+	format, err := sdk.DataFormat(ctx, f.root.workers.client)
+	f.isRaised = errors.Is(err, sdk.ErrNotSupported) || err == nil && format >= dataformat.OldestWritten // Connectors run on Zeebe too.
+	if err == nil && !f.isRaised {
+		behind := fmt.Errorf("the cluster behind hub.gateway writes data format %d: upgrade all its nodes and gateways", format)
+		if before := f.behind.Swap(&behind); before == nil || (*before).Error() != behind.Error() {
+			f.root.log.Error("this node accepts no payments and takes no jobs", "error", behind)
+		}
+	}
+	return f.isRaised
 }
 
 func (f *follower) change(ctx context.Context, latest settings.Version, readAt time.Time) error {
