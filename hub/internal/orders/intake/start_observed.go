@@ -93,7 +93,7 @@ func (s *Starter) receiveWithoutLegs(ctx context.Context, once sdk.Once) (sdk.In
 }
 
 func (s *Starter) createWithoutLegs(ctx context.Context, once sdk.Once) (sdk.Instance, bool, error) {
-	if hasLegs(once.ProcessID) {
+	if once.Journal != nil && hasLegs(once.ProcessID) { // The record of a superseded row has no journal, and moves no money.
 		reason := fmt.Sprintf("the flow %q needs legs, and this payment can have none", once.ProcessID)
 		return s.repeat(ctx, once, &hooks.BindingError{Reason: reason})
 	}
