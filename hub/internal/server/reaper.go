@@ -2,9 +2,11 @@ package server
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"github.com/payhub/payhub/adapters/mojaloop"
+	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/clients/api"
 	"github.com/payhub/payhub/hub/internal/config"
@@ -31,6 +33,10 @@ func startReaper(ctx context.Context, h *Host) error {
 	wallets, err := h.wallets()
 	if err != nil {
 		return err
+	}
+	if _, err := client.Lookup(ctx, sdk.OnceKey{Tenant: "probe", API: "reaper", Key: "probe"}); errors.Is(err, sdk.ErrNotSupported) {
+		n.log.Warn("stale holds are not checked: this needs payhub's own engine")
+		return nil
 	}
 	notify := func(change contract.Change) reaper.Changed {
 		return func(ctx context.Context, payment contract.EndedPayment) error {

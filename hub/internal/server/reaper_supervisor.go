@@ -2,7 +2,6 @@ package server
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"sync/atomic"
 	"time"
@@ -40,8 +39,6 @@ func startReapers(ctx context.Context, client *sdk.Client, tenants []string) (wa
 		}
 		prefix := fmt.Sprintf("the stale holds of tenant %q are not checked: %s", tenant, flows.HoldReaper)
 		switch {
-		case errors.Is(err, sdk.ErrNotSupported): // Connectors run on Zeebe too, which has no payment for the reaper to look up.
-			return nil, nil
 		case err != nil:
 			failure = err
 			if !temporary(err) { // readiness reports an engine that is down

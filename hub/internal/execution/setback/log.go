@@ -3,6 +3,7 @@ package setback
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -69,6 +70,9 @@ func (l sharedLog) appendMark(ctx context.Context, now time.Time, e entry) error
 	if err == nil {
 		err = l.register(hour).Append(ctx, sdk.Append{Name: entryMark, Variables: e})
 	}
+	if errors.Is(err, sdk.ErrNotSupported) { // On Zeebe only the node's file has the mark.
+		return nil
+	}
 	return err
 }
 
@@ -85,6 +89,9 @@ func (l sharedLog) appendLift(ctx context.Context, number int, action string) er
 // entries returns those of a register whose names begin with one of some prefixes.
 func (l sharedLog) entries(ctx context.Context, name string, prefixes ...string) ([]sdk.JournalEntry, error) {
 	all, err := l.register(name).Read(ctx)
+	if errors.Is(err, sdk.ErrNotSupported) { // the role connectors also runs on Zeebe
+		return nil, nil
+	}
 	return slices.DeleteFunc(all, func(e sdk.JournalEntry) bool {
 		return !slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(e.Name, prefix) })
 	}), err

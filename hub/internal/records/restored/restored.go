@@ -92,6 +92,8 @@ func Stop(ctx context.Context, engine register.Engine, f Finding) error {
 func Last(ctx context.Context, engine Engine) (Restore, error) {
 	var last Restore
 	switch view, err := engine.Lookup(ctx, restoreKey); {
+	case errors.Is(err, sdk.ErrNotSupported): // the role connectors also runs on Zeebe
+		return Restore{}, nil
 	case errors.Is(err, sdk.ErrNotFound):
 	case err != nil:
 		return Restore{}, err

@@ -92,7 +92,7 @@ func (l Log) register(key string) register.Register {
 // History reads all versions.
 func (l Log) History(ctx context.Context) (History, error) {
 	entries, err := l.register(historyKey).Read(ctx)
-	if err != nil {
+	if err != nil && !errors.Is(err, sdk.ErrNotSupported) { // the role connectors also runs on Zeebe
 		return nil, err
 	}
 	history := History{}
