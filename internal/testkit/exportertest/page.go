@@ -9,7 +9,7 @@ import (
 )
 
 // page says what holds of each sink that comes with payhub; each of their tests keeps its own line.
-const page = "CONFORMANCE.md"
+const page = "../../internal/testkit/exportertest/CONFORMANCE.md"
 
 var update = flag.Bool("update", false, "write the sink's line of internal/testkit/exportertest/CONFORMANCE.md")
 
