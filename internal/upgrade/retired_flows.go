@@ -52,36 +52,30 @@ var calledFlows = map[string][]string{
 var watchedFlows = append([]string{flows.LocalTransfer, flows.MojaloopTransfer, flows.MojaloopIncomingTransfer, flows.GSMATransfer},
 	calledFlows[flows.MojaloopTransfer]...)
 
-const (
-	// deployedTTL is how long a deployment may go unnoticed.
-	deployedTTL = time.Second
-	// refreshTimeout bounds the wait of the one payment that renews a known result.
-	refreshTimeout = 500 * time.Millisecond
-)
+// RefreshInterval is how often [RetiredFlows.Refresh] should run, and so how long a deployment may go unnoticed.
+const RefreshInterval = time.Second
 
 // RetiredFlows finds the tenants that rely on a retired flow without binding it. It is safe for concurrent use.
 type RetiredFlows struct {
 	// Latest returns the latest version of each process that is deployed.
 	Latest func(ctx context.Context, ids ...string) ([]*enginepb.LatestProcess, error)
 	Lookup func(ctx context.Context, key sdk.OnceKey) (sdk.InstanceView, error)
-	Now    func() time.Time
 
-	deployed   atomic.Pointer[deployedFlows]
-	refreshing atomic.Bool
-	models     sync.Map // storedModel by sdk.OnceKey
-}
-
-type deployedFlows struct {
-	// isChanged has an entry for each watched flow that is deployed.
-	isChanged map[string]bool
-	readAt    time.Time
+	// isChanged has an entry for each watched flow that is deployed. It is nil before the first read.
+	isChanged atomic.Pointer[map[string]bool]
+	models    sync.Map // storedModel by sdk.OnceKey
 }
 
 // Check returns an *UnboundError if the tenant relies on the retired flow, and the engine's error if that cannot be read.
 func (r *RetiredFlows) Check(ctx context.Context, d FormerDefault) error {
-	isChanged, err := r.readDeployed(ctx)
-	if _, isDeployed := isChanged[d.Flow]; err != nil || !isDeployed {
-		return err
+	if r.isChanged.Load() == nil {
+		if err := r.Refresh(ctx); err != nil {
+			return err
+		}
+	}
+	isChanged := *r.isChanged.Load()
+	if _, isDeployed := isChanged[d.Flow]; !isDeployed {
+		return nil
 	}
 	for _, id := range append([]string{d.Flow}, calledFlows[d.Flow]...) {
 		if isChanged[id] {
@@ -102,31 +96,19 @@ func (r *RetiredFlows) Check(ctx context.Context, d FormerDefault) error {
 	return nil
 }
 
-// readDeployed keeps its last result while the engine does not respond, so that one partition's outage stops no other's payments.
-func (r *RetiredFlows) readDeployed(ctx context.Context) (isChanged map[string]bool, _ error) {
-	last := r.deployed.Load()
-	if last != nil {
-		if r.Now().Sub(last.readAt) < deployedTTL || !r.refreshing.CompareAndSwap(false, true) {
-			return last.isChanged, nil
-		}
-		defer r.refreshing.Store(false)
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, refreshTimeout)
-		defer cancel()
-	}
+// Refresh reads what is deployed, so that no payment has to. After an error the last result stays, because the outage of one partition
+// must not stop the payments of the others.
+func (r *RetiredFlows) Refresh(ctx context.Context) error {
 	latest, err := r.Latest(ctx, watchedFlows...)
-	if err != nil && last == nil {
-		return nil, err
+	if err != nil {
+		return err
 	}
-	isChanged = map[string]bool{}
+	isChanged := map[string]bool{}
 	for _, p := range latest {
 		isChanged[p.BpmnProcessId] = !IsBuiltIn(p)
 	}
-	if err != nil {
-		isChanged = last.isChanged
-	}
-	r.deployed.Store(&deployedFlows{isChanged, r.Now()})
-	return isChanged, nil
+	r.isChanged.Store(&isChanged)
+	return nil
 }
 
 // storedModel is the choice that releases from data format 4 to 8 stored at a tenant's first payment.

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/enginepb"
@@ -19,12 +18,10 @@ type site struct {
 	deployed []*enginepb.LatestProcess
 	model    string
 	outage   error
-	now      time.Time
 }
 
 func (s *site) watch() *RetiredFlows {
 	return &RetiredFlows{
-		Now:    func() time.Time { return s.now },
 		Latest: func(context.Context, ...string) ([]*enginepb.LatestProcess, error) { return s.deployed, s.outage },
 		Lookup: func(context.Context, sdk.OnceKey) (sdk.InstanceView, error) {
 			if s.model == "" {
@@ -93,7 +90,10 @@ func TestAnOutageNeverHidesAChangedCopy(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, next := range []site{{deployed: []*enginepb.LatestProcess{changed(d.Flow)}}, {outage: errors.New("no leader")}} {
-		s.deployed, s.outage, s.now = next.deployed, next.outage, s.now.Add(deployedTTL)
+		s.deployed, s.outage = next.deployed, next.outage
+		if err := watch.Refresh(t.Context()); !errors.Is(err, s.outage) {
+			t.Fatal(err)
+		}
 		if _, isUnbound := errors.AsType[*UnboundError](watch.Check(t.Context(), d)); !isUnbound {
 			t.Errorf("with %+v the tenant may pay", next)
 		}

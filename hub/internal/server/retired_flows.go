@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -20,12 +21,18 @@ var retiredPurposes = []string{tenant.PurposeTransfer, tenant.PurposeIncomingTra
 
 // requireBinding returns [intake.Starter.RequireBinding].
 func requireBinding(h *Host) func(context.Context, tenant.Tenant, string) error {
+	client := cmp.Or(h.workers.polling, h.Client)
 	retired := &upgrade.RetiredFlows{
-		Lookup: h.Client.Lookup, Now: h.now,
+		Lookup: client.Lookup,
 		Latest: func(ctx context.Context, ids ...string) ([]*enginepb.LatestProcess, error) {
-			return sdk.LatestProcesses(ctx, h.Client, ids...)
+			return sdk.LatestProcesses(ctx, client, ids...)
 		},
 	}
+	h.poll(upgrade.RefreshInterval, func(ctx context.Context) {
+		if err := retired.Refresh(ctx); err != nil {
+			h.log.Debug("the deployed flows cannot be read", "error", err)
+		}
+	})
 	isUnserved := func(t config.Tenant) bool { return t.AccountSystem.Kind == "" && t.AccountSystem.URL == "" }
 	hasUnserved := slices.ContainsFunc(h.Hub.Tenants, isUnserved)
 	choseLegs := h.Retired[upgrade.DefaultFlows] // Such a site's transfers never ran a retired flow, whatever is deployed or stored.

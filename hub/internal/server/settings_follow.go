@@ -73,7 +73,7 @@ func (f *follower) start(ctx context.Context) error {
 
 func (f *follower) connect() error {
 	p := f.root
-	f.Engine = p.workers.client
+	f.Engine, p.workers.polling = p.workers.client, p.workers.client
 	if p.Hub.Gateway != "" && p.workers.client != nil {
 		return nil
 	}
@@ -82,7 +82,7 @@ func (f *follower) connect() error {
 		return startFailure(err)
 	}
 	f.durable.onStop("client for settings", func(context.Context) error { return client.Close() })
-	f.Engine = client
+	f.Engine, p.workers.polling = client, client
 	return nil
 }
 

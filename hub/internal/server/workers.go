@@ -22,6 +22,8 @@ type workers struct {
 	node    *node
 	client  *sdk.Client // set by dialGateway, with metrics
 	metrics *sdk.Metrics
+	// polling is the client of the node's own periodic reads, which its gateway's metrics leave out. A scenario has none.
+	polling *sdk.Client
 
 	// handlers are those of a generation, by the name of their worker. names has the order in which the workers start.
 	handlers map[string][]sdk.Handler
