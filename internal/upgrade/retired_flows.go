@@ -25,6 +25,8 @@ type FormerDefault struct {
 	Flow, Instead string
 	// ByRoles is true if the node's roles kept a tenant on Flow until its choice was stored: outside workers may serve its jobs.
 	ByRoles bool
+	// ChoseLegs is true if the node still has hub.defaultFlows: legs, which overrode that choice. It never excuses a changed copy.
+	ChoseLegs bool
 }
 
 // UnboundError rejects a payment that the default flow would make without the checks, or the workers, that its tenant relies on.
@@ -40,8 +42,9 @@ func (e *UnboundError) Error() string {
 	if strings.Contains(flow, "{") { // A placeholder would open a mapping in YAML.
 		flow = strconv.Quote(flow)
 	}
-	return fmt.Sprintf("tenant %q must bind a flow, because %s. To keep that flow, add this to the tenant's settings: flows: {%s: %s}. "+
-		"To pay with legs instead, %s", e.Tenant, e.Cause, e.Purpose, flow, e.Instead)
+	return fmt.Sprintf("tenant %q must bind a flow, because %s. To keep that flow, give the tenant flows: {%s: %s} "+
+		"in the node's file, or with payhub config apply if you have applied settings. To pay with legs instead, %s",
+		e.Tenant, e.Cause, e.Purpose, flow, e.Instead)
 }
 
 // calledFlows are those that a retired flow calls and its successor does not. A site may have put its checks into one of them.
@@ -82,7 +85,7 @@ func (r *RetiredFlows) Check(ctx context.Context, d FormerDefault) error {
 			return &UnboundError{d, "a changed copy of " + id + " is deployed, whose checks the default flow would skip"}
 		}
 	}
-	if d.Flow == flows.GSMATransfer { // The stored model never chose that one.
+	if d.ChoseLegs || d.Flow == flows.GSMATransfer { // The stored model never chose that flow.
 		return nil
 	}
 	switch model, err := r.readModel(ctx, d); {

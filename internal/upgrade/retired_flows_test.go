@@ -99,3 +99,15 @@ func TestAnOutageNeverHidesAChangedCopy(t *testing.T) {
 		}
 	}
 }
+
+func TestAFormerChoiceOfLegsExcusesNoChangedCopy(t *testing.T) {
+	d := FormerDefault{Flow: flows.LocalTransfer, ByRoles: true, ChoseLegs: true}
+	unchanged := site{deployed: []*enginepb.LatestProcess{builtIn(d.Flow)}, model: `{"legs":false}`}
+	if err := unchanged.watch().Check(t.Context(), d); err != nil {
+		t.Error(err)
+	}
+	screened := site{deployed: []*enginepb.LatestProcess{changed(d.Flow)}}
+	if _, isUnbound := errors.AsType[*UnboundError](screened.watch().Check(t.Context(), d)); !isUnbound {
+		t.Error("the tenant may pay without its copy")
+	}
+}

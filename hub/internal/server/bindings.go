@@ -47,6 +47,13 @@ func watchBindings(h *Host, tenants *tenant.Directory, store *ops.Store) *bindin
 		b.logFlows()
 	})
 	n.onWarnings(b.warnings)
+	n.background(func(ctx context.Context) {
+		for _, t := range tenants.All() {
+			for _, reason := range b.obstacles(ctx, t) {
+				n.log.Error("a tenant's new payments are rejected", "tenant", t.ID, "cause", reason)
+			}
+		}
+	})
 	for _, warning := range n.DefaultPayeeWarnings() {
 		if !n.dev {
 			n.log.Warn(warning + ": set defaultPayee")
@@ -125,6 +132,16 @@ func rebind(n *node, tenants *tenant.Directory, store *ops.Store) (changed []str
 	return changed, err
 }
 
+// obstacles lists what a tenant has to change in its settings after an upgrade, before it can pay.
+func (b *bindings) obstacles(ctx context.Context, t tenant.Tenant) (reasons []string) {
+	for _, purpose := range retiredPurposes {
+		if unbound, is := errors.AsType[*hooks.BindingError](b.starter.RequireBinding(ctx, t, purpose)); is {
+			reasons = append(reasons, unbound.Reason)
+		}
+	}
+	return reasons
+}
+
 // bindingCheckTimeout keeps a slow operations store from failing a readiness probe.
 const bindingCheckTimeout = 500 * time.Millisecond
 
@@ -136,11 +153,7 @@ func (b *bindings) warnings() (list []string) {
 	ctx, cancel := context.WithTimeout(context.Background(), bindingCheckTimeout)
 	defer cancel()
 	for _, t := range b.tenants.All() {
-		for _, purpose := range retiredPurposes {
-			if unbound, is := errors.AsType[*hooks.BindingError](b.starter.RequireBinding(ctx, t, purpose)); is {
-				list = append(list, unbound.Reason)
-			}
-		}
+		list = append(list, b.obstacles(ctx, t)...)
 		for _, purpose := range t.Bound {
 			id, _ := t.FlowFor(purpose)
 			// An id with a placeholder is completed by each request.

@@ -35,9 +35,8 @@ func requireBinding(h *Host) func(context.Context, tenant.Tenant, string) error 
 	})
 	isUnserved := func(t config.Tenant) bool { return t.AccountSystem.Kind == "" && t.AccountSystem.URL == "" }
 	hasUnserved := slices.ContainsFunc(h.Hub.Tenants, isUnserved)
-	choseLegs := h.Retired[upgrade.DefaultFlows] // Such a site's transfers never ran a retired flow, whatever is deployed or stored.
 	check := func(ctx context.Context, t tenant.Tenant, purpose string) error {
-		d := upgrade.FormerDefault{Tenant: t.ID, Scheme: t.Scheme, Purpose: purpose}
+		d := upgrade.FormerDefault{Tenant: t.ID, Scheme: t.Scheme, Purpose: purpose, ChoseLegs: h.Retired[upgrade.DefaultFlows]}
 		d.Flow, d.Instead = formerDefault(t, purpose)
 		d.ByRoles = !hasAccountSystems(h) && (hasUnserved || t.Scheme == tenant.SchemeMojaloop)
 		switch flow, _ := t.FlowFor(purpose); {
@@ -45,7 +44,7 @@ func requireBinding(h *Host) func(context.Context, tenant.Tenant, string) error 
 			return nil
 		case flow == d.Flow:
 			return &upgrade.UnboundError{FormerDefault: d, Cause: "its settings need " + d.Flow + ", which is no longer built in"}
-		case purpose == tenant.PurposeCollection, choseLegs && purpose != tenant.PurposeGSMATransfer:
+		case purpose == tenant.PurposeCollection:
 			return nil
 		}
 		return retired.Check(ctx, d)
