@@ -172,8 +172,6 @@ hub:
   maxJobs: 32
   # time without progress after which a running payment gets an incident; 0s raises none
   stallTimeout: 1h0m0s
-  # where config apply accepts {{secrets.NAME}}: anywhere, or strict (secrets, user names, URLs)
-  secretReferences: anywhere
   # proxy for client callbacks, http(s)://[user:password@]host:port; empty is none
   callbackProxy: ""
   # hubs that unmatched messages are forwarded to: a list of {name, url, publicKey, ca}
@@ -189,10 +187,6 @@ connectors:
     hosts: []
     # client certificates and private CAs per host: a list of {host, cert, key, ca}
     certificates: []
-    # the OAuth token endpoints of models must be among these hosts too
-    checkTokenHosts: false
-    # REST tasks send requests and set variables as Camunda's connector runtime does
-    likeCamunda: false
     limits:
       # rate limit per tenant and host, in requests per second; 0 is off
       perSecond: 0

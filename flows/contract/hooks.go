@@ -80,9 +80,9 @@ type HookCall struct {
 	// Rounding is the tenant's rule for a fee, and Legs is true if the hub executes the payment's legs.
 	Rounding string `json:"rounding,omitempty"`
 	Legs     bool   `json:"legs,omitempty"`
-	// Strict is the tenant's checks.strict.
+	// Strict rejects what is usually a mistake. Only a payment of an earlier release may lack it.
 	Strict bool `json:"strict,omitempty"`
-	// StrictProcess is the tenant's checks.strictHooks, for a hook that is a process.
+	// StrictProcess makes a hook's process as strict as a decision. Such a payment may lack this too.
 	StrictProcess bool `json:"strictProcess,omitempty"`
 	// QuotedFee replaces the fee that the hook returns, because a quote has promised it.
 	QuotedFee string `json:"quotedFee,omitempty"`

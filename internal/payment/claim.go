@@ -19,7 +19,7 @@ type Evidence struct {
 	MentionedBy string `json:"mentionedBy,omitempty"`
 	// Row is true if an operator has credited the money from a statement row.
 	Row bool `json:"row,omitempty"`
-	// HoldIfLikeRow is true if the rail's reports and its statements may have no reference in common.
+	// HoldIfLikeRow is true for a rail's report, which may have no reference in common with its row. Some earlier payments lack it.
 	HoldIfLikeRow bool `json:"holdIfLikeRow,omitempty"`
 	// BeforeRecords is true if no operations store keeps the payments of the time at which the money was paid.
 	BeforeRecords bool `json:"beforeRecords,omitempty"`

@@ -82,7 +82,7 @@ type Checks struct {
 	FeeHooks bool `json:"feeHooks,omitempty"`
 	// Screenings are the screening hooks among them, which also see the customers that the flow adds.
 	Screenings []contract.HookCall `json:"screenings,omitempty"`
-	// Strict is the owner's checks.strict, and RateBands are its bands for an exchange out of the payment's currency.
+	// Strict is false only in a payment of an earlier release. RateBands are the owner's, for an exchange out of the payment's currency.
 	Strict    bool             `json:"strict,omitempty"`
 	RateBands []money.RateBand `json:"rateBands,omitempty"`
 }

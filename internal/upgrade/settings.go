@@ -1,7 +1,11 @@
 package upgrade
 
-// RetiredSetting is a key that an earlier release had. A file or a variable may still give it the value that is now the only
-// behaviour.
+import (
+	"fmt"
+)
+
+// RetiredSetting is a key that an earlier release had. A file, a variable or stored settings may still give it the value that is now
+// the only behaviour.
 type RetiredSetting struct {
 	Key, Value string
 	// Otherwise tells a site with any other value what to change.
@@ -11,7 +15,7 @@ type RetiredSetting struct {
 // DefaultFlows is the retired choice between flows with and without legs.
 const DefaultFlows = "hub.defaultFlows"
 
-// RetiredSettings lists them all.
+// RetiredSettings are those of a node.
 var RetiredSettings = []RetiredSetting{
 	{
 		Key: DefaultFlows, Value: "legs",
@@ -19,4 +23,29 @@ var RetiredSettings = []RetiredSetting{
 			"tenant flows: {payment-transfer: local-transfer}, or on Mojaloop " +
 			"flows: {payment-transfer: mojaloop-transfer, incoming-transfer: mojaloop-incoming-transfer}",
 	},
+	{"hub.secretReferences", "strict", "config apply accepts {{secrets.NAME}} only in secrets, user names and URLs. Remove the key"},
+}
+
+// RetiredTenantSettings are those of an entry of hub.tenants. A key leads through lists, so rails.X is in each rail.
+var RetiredTenantSettings = []RetiredSetting{
+	{"checks.strict", "true", "a null input of a leg, an unknown output of a hook and an exchange without a band stop the payment. " + retest},
+	{"checks.strictHooks", "true", "an unknown name or a type error in the process of a hook raises an incident. " + retest},
+	{"checks.knownPayers", "true", "a scheduled payment or a batch's row fails if its payer has no account at the acceptance. Remove the key"},
+	{"checks.authorizedStarts", "true", "hub.transfer.start needs a grant, a checked refund or a payer's consent. " + grant},
+	{"checks.recordedConsent", "true", "only a consent that the hub has recorded counts. " + grant},
+	{"duplicateBatches", "hold", "a batch that repeats a recent row waits for an approver. Remove the key"},
+	{"rails.holdReportsLikeRows", "true", "a report that resembles a credited row of a statement waits for an operator. Remove the key"},
+}
+
+const (
+	retest = "Run payhub flow test on your flows and hooks, and remove the key"
+	grant  = "Give a flow that pays without these an entry in grants, and remove the key"
+)
+
+// Check returns nil for the value that remains, and otherwise what has changed.
+func (r RetiredSetting) Check(value any) error {
+	if value == nil || value == "" || fmt.Sprint(value) == r.Value {
+		return nil
+	}
+	return fmt.Errorf("%s is gone, and %s", r.Key, r.Otherwise)
 }

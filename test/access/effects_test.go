@@ -91,7 +91,7 @@ func (h *hub) actionRoutes() (routes []string) {
 
 func TestEveryChangeIsRecordedWithItsEffect(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		tenants := `[{id: greenbank, duplicateBatches: hold, rails: [{id: bank, kind: simulated-bank}],
+		tenants := `[{id: greenbank, rails: [{id: bank, kind: simulated-bank}],
 			grants: [{process: waits, version: v1, payer: green-1, payees: [{type: MSISDN, id: "27713803912"}],
 			limit: {period: day, amount: "1", currency: USD}}]}, bluebank,
 			{id: redbank, rails: [{id: acme, kind: http, url: "` +

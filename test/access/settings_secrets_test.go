@@ -12,14 +12,14 @@ import (
 )
 
 // startWithSecrets returns a function that makes a dry run of one setting of greenbank. Every part of the secret LONG has the mark Zq7x.
-func startWithSecrets(t *testing.T, flags ...string) (*hub, func(setting string) response) {
+func startWithSecrets(t *testing.T) (*hub, func(setting string) response) {
 	dir := t.TempDir()
 	for name, value := range map[string]string{"LONG": strings.Repeat("Zq7x", 8) + "/\x01" + strings.Repeat("Zq7x", 8), "LIMIT": "250.00"} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(value), 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
-	h := start(t, newProvider(t), append(flags, "--connectors.secrets", dir)...)
+	h := start(t, newProvider(t), "--connectors.secrets", dir)
 	return h, func(setting string) response {
 		document := "hub.tenants: [{id: greenbank, " + strings.ReplaceAll(setting, "$", "{{secrets.LONG}}") + "}, bluebank, redbank]"
 		body, err := json.Marshal(map[string]string{"reason": "test", "document": document})
@@ -55,13 +55,12 @@ func TestADryRunQuotesNoSecret(t *testing.T) {
 		if log := h.log.String(); strings.Contains(log, "Zq7x") {
 			t.Errorf("the log has the secret: %s", log)
 		}
-		h.want(http.StatusOK, dryRun(limitByReference))
 	})
 }
 
-func TestStrictSecretsAcceptAReferenceOnlyWhereASecretBelongs(t *testing.T) {
+func TestAReferenceIsAcceptedOnlyWhereASecretBelongs(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		h, dryRun := startWithSecrets(t, "--hub.secretReferences", "strict")
+		h, dryRun := startWithSecrets(t)
 		got := h.want(http.StatusUnprocessableEntity, dryRun(limitByReference))
 		if !strings.Contains(got.body, "greenbank.payerLimits[0].amount is not a secret") {
 			t.Error(got.body)

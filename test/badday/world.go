@@ -163,7 +163,6 @@ const tenants = `
 - id: cobalt
   accountSystem: {kind: fineract, url: %q, tenant: cobalt, user: hub, password: hub, paymentTypes: {default: 1}}
   callbacks: {private: true}
-  duplicateBatches: hold
   rails: [{id: bank, kind: http, url: %q}]
 - id: jade
   accountSystem: {url: %q}

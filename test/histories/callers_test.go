@@ -252,7 +252,7 @@ var batchActions = []action{
 	},
 	{
 		verb: "pay-again", weight: 1, names: "b", options: railResponses, onBatch: (*world).payAgain,
-		fitsBatch: func(w *world, b *batch) bool { return w.isInit() && len(b.rows) > 0 },
+		fitsBatch: func(_ *world, b *batch) bool { return len(b.rows) > 0 },
 	},
 	{verb: "repeat-batch", weight: 1, fitsBatch: func(_ *world, b *batch) bool { return b.order != nil }, onBatch: (*world).repeatBatch},
 	{
@@ -345,8 +345,8 @@ func (w *world) sendBatch(name, wages string, s step) {
 		return
 	}
 	for _, m := range debts {
-		// A tenant that does not hold duplicates has declared each file an order of its own. The others compare two days.
-		if !w.isInit() || w.lastOrdered(m) < time.Now().UTC().AddDate(0, 0, -1).Format(time.DateOnly) || m.sentFrom != w.phones["ann"] {
+		// The hub compares the files of two days.
+		if w.lastOrdered(m) < time.Now().UTC().AddDate(0, 0, -1).Format(time.DateOnly) || m.sentFrom != w.phones["ann"] {
 			m.orders++
 		}
 		m.sentFrom = w.phones["ann"]

@@ -84,8 +84,10 @@ func (w *world) addCharges(tenant object) {
 	for purpose := range w.ownFlows() {
 		flows[purpose] = "own-" + purpose
 	}
-	if w.hasExchange() && w.isInit() {
-		tenant["checks"].(object)["exchangeRates"] = []object{{"from": "USD", "to": "EUR", "min": "1", "max": "3"}}
+	if w.hasExchange() {
+		checks, _ := tenant["checks"].(object)
+		tenant["checks"] = object{"exchangeRates": []object{{"from": "USD", "to": "EUR", "min": "1", "max": "3"}}}
+		maps.Copy(tenant["checks"].(object), checks)
 	}
 	tenant["hooks"], tenant["flows"] = hooks, flows
 }

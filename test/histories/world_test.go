@@ -252,7 +252,7 @@ func (w *world) open() {
 // isInit reports whether the hub has the settings that payhub init writes.
 func (w *world) isInit() bool { return w.settings.subject == "init" }
 
-// hasOpaqueRows reports whether a statement's row may lack the receipt. The tenant must declare that in the rail's settings.
+// hasOpaqueRows reports whether a statement's row may lack the receipt.
 func (w *world) hasOpaqueRows() bool { return w.settings.options["rows"] == "opaque" }
 
 func (w *world) flags() []string {
@@ -262,18 +262,14 @@ func (w *world) flags() []string {
 			"id": tenant, "accountSystem": object{"kind": "http", "url": w.urls[tenant]}, "partialRefunds": w.settings.options["refunds"] != "",
 		}
 		if w.isInit() {
-			tenants[tenant]["duplicateBatches"] = "hold"
 			tenants[tenant]["fees"] = object{"maxPercent": 25}
-			tenants[tenant]["checks"] = object{"strict": true, "knownPayers": true, "authorizedStarts": true, "ledgerRestarts": true}
+			tenants[tenant]["checks"] = object{"ledgerRestarts": true}
 			tenants[tenant]["reconciliation"] = object{
 				"daily": "02:00", "timeZone": "UTC", "compareSuspense": true, "maxExplained": object{"charge": object{"USD": "50.00"}},
 			}
 		}
 	}
 	rail := object{"id": w.rail.id, "kind": "http", "url": w.urls["rail"], "incomingKeys": []string{incomingKey}}
-	if w.hasOpaqueRows() {
-		rail["holdReportsLikeRows"] = true
-	}
 	tenants[green]["rails"] = []object{rail}
 	if hasSystems(w) {
 		tenants[green]["accountSystems"] = w.further.settings

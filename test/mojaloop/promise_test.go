@@ -2,7 +2,6 @@ package mojaloop
 
 import (
 	"context"
-	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -78,21 +77,17 @@ func TestAFlowsTaskBreaksNoPromise(t *testing.T) {
 	fee := string(model)
 	split := strings.NewReplacer("payment.fee", "payment.split", `bearer: "PAYEE"`, `account: "fees"`).Replace(fee)
 	const bound = ", flows: {incoming-transfer: fee-task}"
-	for _, c := range []struct {
-		name, model, binding string
-		strict               bool
-	}{
-		{"a fee", fee, bound, false},
-		{"a fee in a copy of the default flow, strict", strings.ReplaceAll(fee, "fee-task", "payment-collection"), "", true},
-		{"a split", split, bound, false},
-		{"a split, strict", split, bound, true},
+	for _, c := range []struct{ name, model, binding string }{
+		{"a fee", fee, bound},
+		{"a fee in a copy of the default flow", strings.ReplaceAll(fee, "fee-task", "payment-collection"), ""},
+		{"a split", split, bound},
 	} {
 		hubtest.Run(t, c.name, func(t *testing.T) {
 			folder := t.TempDir()
 			if err := os.WriteFile(filepath.Join(folder, "flow.bpmn"), []byte(c.model), 0o600); err != nil {
 				t.Fatal(err)
 			}
-			settings := fmt.Sprintf("fees: {accounts: {USD: fees}}, checks: {strict: %t}%s", c.strict, c.binding)
+			settings := "fees: {accounts: {USD: fees}}" + c.binding
 			p := startPlayed(t, "", settings, "--flows", folder)
 			if code, out, errs := p.Command(strings.Fields(openPayeeFeeAccount)...); code != 0 {
 				t.Fatal(out, errs)
@@ -106,10 +101,6 @@ func TestAFlowsTaskBreaksNoPromise(t *testing.T) {
 				testkit.Contains(t, books, p.Money)
 			}
 			payWithoutPromise("SEND", "blue 98.00")
-			if !c.strict {
-				payWithoutPromise("RECEIVE", "blue 196.00")
-				return
-			}
 			terms := p.quote(uuid.NewString(), "Tomas Velde", `"payeeReceiveAmount":{"amount":"100"`)
 			p.shows(p.transfer(uuid.NewString(), terms, `"`+fspiop.CodePayeeFSPRejectedTransaction+`"`), "ABORTED")
 		})

@@ -14,7 +14,7 @@ import (
 func TestAHeldBatchNeedsASecondOperatorIfConfigured(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		p := dev.Start(t, "", "--operations.fourEyes", "[approve-batch]",
-			"--hub.tenants", "[{id: greenbank, duplicateBatches: hold}, bluebank]")
+			"--hub.tenants", "[{id: greenbank}, bluebank]")
 		file, _ := wages(1)
 		is := func(batch, status string) {
 			t.Helper()

@@ -93,7 +93,7 @@ func TestAReusedBatchKeySurvivesARestore(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		d := &disaster{t: t, backups: t.TempDir()}
 		p := dev.Start(t, "", "--backup.store", d.backups, "--engine.idempotency.retention", "1m",
-			"--hub.tenants", "[{id: greenbank, defaultPayee: bluebank, duplicateBatches: hold}, bluebank, redbank]")
+			"--hub.tenants", "[{id: greenbank, defaultPayee: bluebank}, bluebank, redbank]")
 		sendBatch(t, p, "held", payroll(300))
 		outliveBatch(t, p, sendBatch(t, p, "paid", payroll(100)))
 		d.backUp(p)

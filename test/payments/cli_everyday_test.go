@@ -14,7 +14,7 @@ import (
 func TestTheCommandLineCancelsPaymentsAndListsBatches(t *testing.T) {
 	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
-		p := dev.Start(t, "", "--hub.tenants", "[{id: greenbank, duplicateBatches: hold}, bluebank]")
+		p := dev.Start(t, "", "--hub.tenants", "[{id: greenbank}, bluebank]")
 		const row = `{"from":{"type":"MSISDN","id":"27710101999"},"to":{"type":"MSISDN","id":"27713803912"},"amount":"1","currency":"USD"`
 		create := func(path, key, body string) string {
 			a := p.Ask(http.MethodPost, path, body, "Content-Type: application/json", "Platform-TenantId: greenbank", "Idempotency-Key: "+key)

@@ -80,8 +80,8 @@ func TestHooksAddFeesAsLegs(t *testing.T) {
 		expectMoney(t, h.Process, "green 969.34 (held 0.00), blue 29.75")
 
 		// A flow that forgets the hooks moves nothing, and needs no entry in hooks.flows once it calls them.
-		h.bind("flows: {payment-transfer: own}, hooks: {payer: {screening: {process: tariff}}}", "")
-		h.deployModels(process("own", onRejection, step("transfer", "")))
+		h.bind("flows: {payment-transfer: own}, hooks: {payer: {screening: {process: screen}}}", "")
+		h.deployModels(process("screen", "", script("allowed", "true")), process("own", onRejection, step("transfer", "")))
 		time.Sleep(2 * time.Second) // the bindings are reloaded
 		if got := legsOf(t, h.Process, h.Begin("skipped", dev.TransferBody("1", "USD"))); !strings.HasPrefix(got, "ABORTED HOOK_FAILED") {
 			t.Errorf("without its hooks the payment is %s", got)

@@ -55,42 +55,40 @@ func openPayer(t *testing.T, p *dev.Process, account, number string) {
 }
 
 func TestThePayerOfAScheduledOrder(t *testing.T) {
-	for checks, paysNewNumber := range map[string]bool{"{}": true, "{knownPayers: true}": false} {
-		hubtest.Run(t, checks, func(t *testing.T) {
-			p := dev.Start(t, "", "--hub.tenants", "[{id: greenbank, defaultPayee: bluebank, checks: "+checks+"}, bluebank]")
-			// A number with a plus sign leads to the account without one, until an account has it exactly.
-			const movedNumber = "+" + dev.Payer
-			isPaid := map[string]bool{
-				"ACCOUNT_ID:by-id":      true,
-				"MSISDN:27710100002":    paysNewNumber,
-				"MSISDN:" + movedNumber: true,
-				"ACCOUNT_ID:never":      false,
-				"MSISDN:27700000404":    false,
+	hubtest.Test(t, func(t *testing.T) {
+		p := dev.Start(t, "")
+		// A number with a plus sign leads to the account without one, until an account has it exactly.
+		const movedNumber = "+" + dev.Payer
+		isPaid := map[string]bool{
+			"ACCOUNT_ID:by-id":      true,
+			"MSISDN:27710100002":    false,
+			"MSISDN:" + movedNumber: true,
+			"ACCOUNT_ID:never":      false,
+			"MSISDN:27700000404":    false,
+		}
+		due, want := time.Now().Add(15*time.Second), map[string]string{}
+		for payer, paid := range isPaid {
+			payment, batch := scheduleBoth(t, p, payer, due)
+			want[payment], want[batch] = "PARTY_NOT_FOUND", `"aborted":1,`
+			if paid {
+				want[payment], want[batch] = `"state":"COMMITTED"`, `"committed":1,`
 			}
-			due, want := time.Now().Add(15*time.Second), map[string]string{}
-			for payer, paid := range isPaid {
-				payment, batch := scheduleBoth(t, p, payer, due)
-				want[payment], want[batch] = "PARTY_NOT_FOUND", `"aborted":1,`
-				if paid {
-					want[payment], want[batch] = `"state":"COMMITTED"`, `"committed":1,`
-				}
-			}
-			time.Sleep(2 * time.Second)
-			openPayer(t, p, "by-id", "27710100001")
-			openPayer(t, p, "by-number", "27710100002")
-			openPayer(t, p, "stranger", movedNumber)
-			createAt(t, p, "/v1/payments", "stranger", "{"+dollarFrom("MSISDN:"+movedNumber)+"}")
+		}
+		time.Sleep(2 * time.Second)
+		openPayer(t, p, "by-id", "27710100001")
+		openPayer(t, p, "by-number", "27710100002")
+		openPayer(t, p, "stranger", movedNumber)
+		createAt(t, p, "/v1/payments", "stranger", "{"+dollarFrom("MSISDN:"+movedNumber)+"}")
 
-			time.Sleep(time.Until(due) + 5*time.Second)
-			for path, part := range want {
-				expectAt(t, p, path, part)
-			}
-			run := shell(t, p)
-			run("account list --tenant greenbank", 0, "by-id Ada OPEN 8.00")
-			run("account list --tenant greenbank", 0, "stranger Ada OPEN 9.00")
-			p.CheckBooks()
-		})
-	}
+		time.Sleep(time.Until(due) + 5*time.Second)
+		for path, part := range want {
+			expectAt(t, p, path, part)
+		}
+		run := shell(t, p)
+		run("account list --tenant greenbank", 0, "by-id Ada OPEN 8.00")
+		run("account list --tenant greenbank", 0, "stranger Ada OPEN 9.00")
+		p.CheckBooks()
+	})
 }
 
 // The backup has both orders, and lacks the response of the account system.

@@ -10,9 +10,8 @@ import (
 )
 
 func TestAConsentThatOnlyAFlowClaimsPaysNothing(t *testing.T) {
-	const settings = ", checks: {authorizedStarts: true, recordedConsent: true}"
 	inAMinute := func() string { return `,"expiresAt":"` + time.Now().Add(time.Minute).Format(time.RFC3339) + `"` }
-	withHub(t, "on a timeout", setup{tenant: settings}, func(h *hub) {
+	withHub(t, "on a timeout", setup{}, func(h *hub) {
 		green, blue := v1Clients(h)
 		request := func() string {
 			return blue.payment("POST /payments", v1Order(greenParty, blueParty, "10", inAMinute())).ID

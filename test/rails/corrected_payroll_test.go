@@ -14,7 +14,7 @@ import (
 func TestACorrectedPayrollPaysEachWalletOnce(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		provider, rail := mpesaRail(t, 500_000, "")
-		h := startKenya(t, 0, rail, ", duplicateBatches: hold")
+		h := startKenya(t, 0, rail, "")
 		for _, command := range []string{
 			"open firm --holder Firm --alias MSISDN:254711000222",
 			"open clerk --holder Clerk --alias MSISDN:254711000111",

@@ -98,7 +98,7 @@ func TestANotificationThatARowMentionsIsHeldForAnOperator(t *testing.T) {
 
 func TestARowHoldsTheReportsThatResembleItUntilOneIsItsOwn(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		h := start(t, setup{rail: ", holdReportsLikeRows: true"})
+		h := start(t, setup{})
 		h.approveAction(h.request(creditShop(h.lostPaybill("RCP0001", "Paybill"))...), "DONE")
 		h.expectBooks("green-1 1000.00, green-shop 7.00")
 		h.await(h.accepted(h.report("OTHER-1", `"account":"green-shop"`, "8.00")), "COMMITTED")

@@ -90,7 +90,7 @@ type welfare struct {
 func withWelfare(t *testing.T, settings string, test func(w welfare)) {
 	hubtest.Test(t, func(t *testing.T) {
 		m := &mapper{payees: map[string]string{"0495822412": atBluebank, "0424942603": walletAtAcme(wallet), "N-1": atBluebank}}
-		const directory = `, country: KE, duplicateBatches: hold, directory: {url: %q, beneficiaryTypes: [PERSONAL_ID, National ID], ` +
+		const directory = `, country: KE, directory: {url: %q, beneficiaryTypes: [PERSONAL_ID, National ID], ` +
 			`programs: [{id: SocialWelfare, account: %q, partyIdType: MSISDN, beneficiaryTypes: [MSISDN]}]}%s`
 		h := start(t, setup{tenant: fmt.Sprintf(directory, hubtest.NewServer(t, m).URL, dev.Payer, settings)})
 		h.adapter.respond(`{"state":"done"}`, none)

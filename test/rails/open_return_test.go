@@ -162,7 +162,7 @@ func TestTheReversalOfADuplicateGoesToThePaymentThatHasTheMoney(t *testing.T) {
 		expectPassedOn(h, holder)
 		awaitExceptions(h, 0)
 	})
-	withHub(t, "the report of a credited row", setup{rail: ", holdReportsLikeRows: true"}, func(h *hub) {
+	withHub(t, "the report of a credited row", setup{}, func(h *hub) {
 		h.approveAction(h.request(creditShop(h.lostPaybill("BANK1", "Paybill"))...), "DONE")
 		holder := h.find("BANK1")
 		h.settle(h.accepted(h.report("NOTE1", `"account":"green-shop"`, "7.00")), "rejected", "ABORTED")

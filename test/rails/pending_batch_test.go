@@ -163,7 +163,7 @@ func TestTheSimulatedRailCancelsAQueuedPayout(t *testing.T) {
 
 func TestBatchesHaveAListMetadataAndEvents(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		h := start(t, setup{tenant: ", duplicateBatches: hold"})
+		h := start(t, setup{})
 		green, blue := v1Clients(h)
 		const may = `,"metadata":{"run":"may"}`
 		paid := payCents(green.withKey("may"), 1, may)

@@ -179,7 +179,7 @@ func TestAReturnedWageCanBePaidAgain(t *testing.T) {
 		h.expectAt("/batch/Summary/"+h.postBatch("/batchtransactions/"+first+"/retry", firstRow), `"successful":1,`)
 		h.expectBooks("green-1 990.00")
 	})
-	withHub(t, "by a new file", setup{tenant: ", duplicateBatches: hold"}, func(h *hub) {
+	withHub(t, "by a new file", setup{}, func(h *hub) {
 		returnWage(h, "10.00")
 		h.expectAt("/batch/Summary/"+h.sendWage(), `"successful":1,`)
 		h.expectBooks("green-1 990.00")

@@ -30,7 +30,7 @@ func transferStart(account string) string {
 }
 
 func TestAFlowPassesOnOnlyWhatItsLegHolds(t *testing.T) {
-	const settings = ", flows: {incoming-payment: own}, suspenseAccounts: {USD: green-suspense}, checks: {authorizedStarts: true}"
+	const settings = ", flows: {incoming-payment: own}, suspenseAccounts: {USD: green-suspense}"
 	credit := callOf("payment-incoming")
 	cases := []struct {
 		name, account string
@@ -193,7 +193,7 @@ func party(phone, institution string) map[string]string {
 
 func TestRefundsAndRequestsNeedNoGrant(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		h := startDev(t, "--hub.tenants", "[{id: greenbank, checks: {authorizedStarts: true}}, {id: bluebank, checks: {authorizedStarts: true}}]")
+		h := startDev(t, "--hub.tenants", "[{id: greenbank}, {id: bluebank}]")
 		post := func(tenant, path, body string) (id string) {
 			var created struct{ ID string }
 			h.Ask(http.MethodPost, path, body, asJSON, "Platform-TenantId: "+tenant, "Idempotency-Key: "+h.nextID()).JSON(t, &created)

@@ -25,7 +25,7 @@ func screening(t *testing.T, output, condition string) (path string) {
 	return writeModel(t, "screen.dmn", strings.Replace(string(model), `name="o"`, fmt.Sprintf("name=%q", output), 1))
 }
 
-func TestOnlyStrictChecksStopWhatMayBeMeant(t *testing.T) {
+func TestMistakesInFlowsAndHooksMoveNoMoney(t *testing.T) {
 	const invalid, rejected = "ABORTED INVALID_LEG", "ABORTED SCREENING_REJECTED"
 	with := func(nodes ...string) string {
 		return flowOf(t, "own", append(nodes, prepareTask, checksCall, transferTask)...)
@@ -33,7 +33,7 @@ func TestOnlyStrictChecksStopWhatMayBeMeant(t *testing.T) {
 	callFee := strings.Replace(checksCall, "payment-checks", "fee", 1)
 	nullInstitution := `{amount: 1, party: {partyIdType: "MSISDN", partyIdentifier: "` + dev.Payee + `", fspId: greenbank}}`
 	blocklist := screening(t, "allowed", `payment.payeeAccount = "blocked"`)
-	cases := []struct{ name, flow, table, strict string }{
+	cases := []struct{ name, flow, table, want string }{
 		{"a plain fee", with(callFee), blocklist, "COMMITTED"},
 		{"a null bearer", sampleFlow("fee-null-bearer"), blocklist, invalid},
 		{"a null for the default", with(moneyTask("fee", `{amount: 1, account: if false then "a" else null}`)), blocklist, invalid},
@@ -44,29 +44,23 @@ func TestOnlyStrictChecksStopWhatMayBeMeant(t *testing.T) {
 		{"a blocked number with a plus sign", with(), screening(t, "allowed", `payment.payee.partyIdentifier = "`+dev.Payee+`"`), rejected},
 	}
 	body := strings.Replace(dev.TransferBody("10", "USD"), dev.Payee, "+"+dev.Payee, 1)
-	for name, setting := range map[string]string{"default": "", "strict": ", checks: {strict: true}"} {
-		hubtest.Run(t, name, func(t *testing.T) {
-			h := start(t, setup{tenant: ", hooks: {payer: {screening: {decision: screen}}}, " + ownFlow + setting})
-			openCustomer(h, "greenbank", "blocked", blocked)
-			deploy(h, writeModel(t, "fee.bpmn", feeProcess))
-			for _, c := range cases {
-				deploy(h, c.flow)
-				deploy(h, c.table)
-				want := c.strict
-				if setting == "" {
-					want = "COMMITTED"
-				}
-				if got := outcome(h, h.Begin(h.nextID(), body)); got != want {
-					t.Errorf("%s: %s, want %s", c.name, got, want)
-				}
+	hubtest.Test(t, func(t *testing.T) {
+		h := start(t, setup{tenant: ", hooks: {payer: {screening: {decision: screen}}}, " + ownFlow})
+		openCustomer(h, "greenbank", "blocked", blocked)
+		deploy(h, writeModel(t, "fee.bpmn", feeProcess))
+		for _, c := range cases {
+			deploy(h, c.flow)
+			deploy(h, c.table)
+			if got := outcome(h, h.Begin(h.nextID(), body)); got != c.want {
+				t.Errorf("%s: %s, want %s", c.name, got, c.want)
 			}
-		})
-	}
+		}
+	})
 }
 
 func TestATableInTheProcessOfAStrictHookIsStrict(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		h := start(t, setup{tenant: ", checks: {strict: true}, hooks: {payer: {screening: {process: hook}}}"})
+		h := start(t, setup{tenant: ", hooks: {payer: {screening: {process: hook}}}"})
 		deploy(h, flowOf(t, "hook", `<businessRuleTask ID><extensionElements>`+
 			`<z:calledDecision decisionId="screen" resultVariable="allowed"/></extensionElements></businessRuleTask>`))
 		for _, c := range []struct{ condition, want string }{
@@ -86,7 +80,7 @@ func TestATableInTheProcessOfAStrictHookIsStrict(t *testing.T) {
 
 func TestATenantBoundsItsExchangeRates(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		h := start(t, setup{tenant: `, checks: {strict: true, exchangeRates: [{from: USD, to: KES, min: "120", max: "140"}]}, ` + ownFlow})
+		h := start(t, setup{tenant: `, checks: {exchangeRates: [{from: USD, to: KES, min: "120", max: "140"}]}, ` + ownFlow})
 		for _, c := range []struct{ bought, want string }{
 			{`amount: 1300, currency: "KES"`, "ABORTED REJECTED_BY_FLOW"}, // The flow ends after the exchange.
 			{`amount: 13000, currency: "KES"`, "ABORTED INVALID_LEG"},

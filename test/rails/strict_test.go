@@ -121,7 +121,7 @@ xmlns:z="http://camunda.org/schema/zeebe/1.0"><process id="`+id+`" isExecutable=
 <z:output source='=payment.`+field+` != "blue-1"' target="allowed"/>
 </z:ioMapping></extensionElements></startEvent></process></definitions>`)
 	}
-	const tenants = "hub: {tenants: [{id: greenbank, checks: {strict: true}, hooks: {payer: {screening: {process: %s}}}}, bluebank]}"
+	const tenants = "hub: {tenants: [{id: greenbank, hooks: {payer: {screening: {process: %s}}}}, bluebank]}"
 	const cause = "payment.payeeAcount is always null"
 	hubtest.Test(t, func(t *testing.T) {
 		file := writeModel(t, "payhub.yaml", fmt.Sprintf(tenants, "bound"))

@@ -53,7 +53,7 @@ func TestAWageThatItsRailMayStillPayKeepsItsRisk(t *testing.T) {
 		h.adapter.respond(done, pending)
 		h.retryWithApprover(second.BatchID)
 	})
-	withHub(t, "in a file that corrects its payee", setup{tenant: ", duplicateBatches: hold"}, func(h *hub) {
+	withHub(t, "in a file that corrects its payee", setup{}, func(h *hub) {
 		wage := "[" + h.wage() + "]"
 		sendTo := func(payee string) string {
 			return h.postBatch("/batchtransactions", strings.Replace(wage, wallet, payee, 1))

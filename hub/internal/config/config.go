@@ -201,8 +201,6 @@ type Hub struct {
 	MaxJobs int `koanf:"maxJobs"`
 	// StallTimeout is how long a running payment may make no progress before it gets an incident; 0 is any time.
 	StallTimeout time.Duration `koanf:"stallTimeout"`
-	// SecretReferences is anywhere or strict. With strict, config apply rejects a {{secrets.NAME}} in a setting that is public.
-	SecretReferences string `koanf:"secretReferences"`
 	// CallbackProxy is the HTTP proxy that callers are called back through; empty is none.
 	CallbackProxy string `koanf:"callbackProxy"`
 }

@@ -52,7 +52,6 @@ func TestStandardValuesAreThoseOfTheSurface(t *testing.T) {
 		},
 		Hub: Hub{
 			Tenants: []Tenant{}, Peers: []map[string]any{}, JobWait: time.Second, MaxJobs: 32, StallTimeout: time.Hour,
-			SecretReferences: "anywhere",
 		},
 		Operations: Operations{
 			Store: "sqlite", Source: "engine", Operators: []string{}, FourEyes: []string{}, ApprovalTime: 24 * time.Hour,

@@ -35,6 +35,9 @@ func ParseDocument(name string, text []byte) (d Document, others []string, err e
 	if len(d) == 0 {
 		return nil, nil, fmt.Errorf("%s has no tenant in hub.tenants", name)
 	}
+	if _, outdated := d.withoutRetired(); len(outdated) > 0 {
+		return nil, nil, outdatedError(name, outdated)
+	}
 	if _, err := json.Marshal(d); err != nil {
 		return nil, nil, fmt.Errorf("%s: hub.tenants: %w", name, err)
 	}

@@ -3,6 +3,7 @@ package config
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"regexp"
 	"sort"
@@ -58,6 +59,8 @@ type Loaded struct {
 	IsDrill bool
 	// Retired is true for each retired key that a source gives its accepted value.
 	Retired map[string]bool
+	// Outdated says, by tenant, which retired keys have a value that no longer holds. Only stored settings can have any.
+	Outdated map[string]error
 
 	values     map[string]any
 	origin     map[string]string
@@ -84,10 +87,10 @@ func Load(sources Sources) (*Loaded, error) {
 				wrong = append(wrong, err)
 			case !isRetired:
 				loaded.values[v.setting.Key], loaded.origin[v.setting.Key] = value, v.origin
-			case value == retired.Value || value == "":
-				loaded.Retired[retired.Key] = value != ""
+			case retired.Check(value) != nil:
+				wrong = append(wrong, fmt.Errorf("%s: %w", v.origin, retired.Check(value)))
 			default:
-				wrong = append(wrong, fmt.Errorf("%s: %s is gone, and %s", v.origin, retired.Key, retired.Otherwise))
+				loaded.Retired[retired.Key] = value != ""
 			}
 		}
 	}
@@ -100,13 +103,17 @@ func Load(sources Sources) (*Loaded, error) {
 	if err := loaded.decode(); err != nil {
 		return nil, err
 	}
+	if err := outdatedError(loaded.origin[keyTenants], loaded.Outdated); err != nil {
+		return nil, err
+	}
 	return loaded, loaded.validate()
 }
 
 // decode fills the typed configuration from the values.
 func (l *Loaded) decode() error {
-	k := koanf.New(".")
-	if err := k.Load(confmap.Provider(l.values, "."), nil); err != nil {
+	k, values := koanf.New("."), maps.Clone(l.values)
+	values[keyTenants], l.Outdated = l.Document().withoutRetired()
+	if err := k.Load(confmap.Provider(values, "."), nil); err != nil {
 		return fmt.Errorf("configuration: %w", err)
 	}
 	return k.UnmarshalWithConf("", &l.Config, koanf.UnmarshalConf{Tag: "koanf", DecoderConfig: &mapstructure.DecoderConfig{

@@ -24,10 +24,6 @@ type Rail struct {
 	IncomingKeys []string `koanf:"incomingKeys" setting:"secret"`
 	// References maps what the customer typed in an incoming payment to an account; empty takes it as the account's id.
 	References References `koanf:"references" setting:"public"`
-	// HoldReportsLikeRows holds an incoming payment for an operator if a statement row, or a collection that only an operator has
-	// confirmed, was credited with its amount and account up to three days before it was paid, or later. A report without paidAt may be
-	// of any age. Set it if the provider's reports and statements may have no reference in common.
-	HoldReportsLikeRows bool `koanf:"holdReportsLikeRows"`
 	// StatementRows says how the provider lists payments on its statements.
 	StatementRows StatementRows `koanf:"statementRows"`
 	// LowBalance is the float below which the rail raises an alert, such as "50000 KES".

@@ -12,9 +12,6 @@ import (
 	"github.com/payhub/payhub/connectors/sdk/secret"
 )
 
-// StrictReferences is the value of hub.secretReferences under which [Document.CheckReferences] applies.
-const StrictReferences = "strict"
-
 // takesSecret reports whether a secret belongs in a field. The code that reads any other field may quote its value, whole or in part.
 func (d declaration) takesSecret() bool {
 	switch d.class {
@@ -32,7 +29,7 @@ func (d Document) CheckReferences(kinds Kinds) error {
 	leaves := d.leaves(kinds)
 	for _, path := range slices.Sorted(maps.Keys(leaves)) {
 		if l := leaves[path]; secret.Refers(l.value) && !l.takesSecret() {
-			wrong = append(wrong, fmt.Errorf("%s is not a secret, and hub.secretReferences is strict: write its value", path))
+			wrong = append(wrong, fmt.Errorf("%s is not a secret: write its value", path))
 		}
 	}
 	return errors.Join(wrong...)

@@ -1,6 +1,7 @@
 package config
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -20,6 +21,40 @@ func TestARetiredKeyLoadsOnlyWithTheValueThatRemains(t *testing.T) {
 			case want != "" && (err == nil || !strings.Contains(err.Error(), want)):
 				t.Errorf("%s in %+v: %v, want the line to add", value, sources, err)
 			}
+		}
+	}
+}
+
+func TestARetiredKeyOfATenant(t *testing.T) {
+	const (
+		remaining = `{id: a, Checks: {strict: true, knownPayers: "true"}, duplicateBatches: hold, ` +
+			`rails: [{id: r, kind: http, url: "https://r.example", holdReportsLikeRows: true}]}`
+		outdated = `{id: b, checks: {strictHooks: false}, duplicateBatches: report}`
+	)
+	load := func(tenants string) (*Loaded, error) {
+		return Load(Sources{Environ: []string{"PAYHUB_HUB_TENANTS=[" + tenants + "]"}})
+	}
+	node, err := load(remaining)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := node.Document().CheckSecrets(Kinds{}); err != nil {
+		t.Errorf("config apply rejects the values that remain: %v", err)
+	}
+	const file = "hub: {tenants: [" + remaining + ", " + outdated + "]}"
+	stored, err := DecodeDocument(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	upgraded, err := node.WithDocument(stored)
+	if err != nil || upgraded.Outdated["a"] != nil {
+		t.Fatalf("stored settings stop the node, or another tenant: %v", err)
+	}
+	_, atStart := load(outdated)
+	_, _, atApply := ParseDocument("tenants.yaml", []byte(file))
+	for where, err := range map[string]error{"a file": atStart, "config apply": atApply, "stored settings": upgraded.Outdated["b"]} {
+		if text := fmt.Sprint(err); !strings.Contains(text, "checks.strictHooks is gone") || !strings.Contains(text, "duplicateBatches is gone") {
+			t.Errorf("%s: %v, want what has changed", where, err)
 		}
 	}
 }

@@ -36,10 +36,16 @@ type Kinds struct{ AccountSystems, Rails map[string]reflect.Type }
 type declaration struct {
 	of    reflect.Type
 	class string
+	// keys lead to the part from a tenant's entry, each with a dot before it. The items of a list have none.
+	keys string
 }
 
 // member returns the declaration of one key of an object.
 func (k Kinds) member(parent declaration, object map[string]any, key string) declaration {
+	keys := parent.keys + "." + key
+	if isRetiredInTenant(keys[1:]) {
+		return declaration{of: reflect.TypeFor[string](), class: classPublic, keys: keys}
+	}
 	kind, _ := object["kind"].(string)
 	switch {
 	case kind == "" || key == "kind":
@@ -48,7 +54,9 @@ func (k Kinds) member(parent declaration, object map[string]any, key string) dec
 	case parent.of == reflect.TypeFor[AccountSystem]() && !slices.Contains(builtInAccountSystems, kind):
 		parent = declaration{of: k.AccountSystems[kind]}
 	}
-	return parent.field(key)
+	member := parent.field(key)
+	member.keys = keys
+	return member
 }
 
 func (d declaration) field(key string) declaration {
@@ -56,7 +64,7 @@ func (d declaration) field(key string) declaration {
 		return d
 	}
 	if d.of.Kind() == reflect.Map {
-		return declaration{d.of.Elem(), d.class}.element()
+		return declaration{of: d.of.Elem(), class: d.class}.element()
 	}
 	if d.of.Kind() != reflect.Struct {
 		return declaration{}
@@ -65,7 +73,7 @@ func (d declaration) field(key string) declaration {
 	for i := range d.of.NumField() {
 		f := d.of.Field(i)
 		name, option, _ := strings.Cut(f.Tag.Get("koanf"), ",")
-		own := declaration{f.Type, cmp.Or(f.Tag.Get("setting"), d.class)}
+		own := declaration{of: f.Type, class: cmp.Or(f.Tag.Get("setting"), d.class)}
 		switch {
 		case option == "remain":
 			remaining = own.field(key)

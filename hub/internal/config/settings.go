@@ -112,7 +112,6 @@ var settings = []Setting{
 	{"hub.jobWait", "backpressure: new payments get 429 while jobs wait longer than this for a worker; 0s is off", duration, "1s"},
 	{"hub.maxJobs", "jobs of one money task that a node runs at a time for one account system or rail; raise it for slow ones", number, 32},
 	{"hub.stallTimeout", "time without progress after which a running payment gets an incident; 0s raises none", duration, "1h"},
-	{"hub.secretReferences", "where config apply accepts {{secrets.NAME}}: anywhere, or strict (secrets, user names, URLs)", text, "anywhere"},
 	{"hub.callbackProxy", "proxy for client callbacks, http(s)://[user:password@]host:port; empty is none", text, ""},
 	{"hub.peers", "hubs that unmatched messages are forwarded to: a list of {name, url, publicKey, ca}", objects, []any{}},
 	{"connectors.clients", "common names allowed to call /inbox/v1/messages under mtls", texts, []string{}},

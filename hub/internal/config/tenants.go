@@ -39,9 +39,6 @@ type Tenant struct {
 	ConflictStatus int `koanf:"conflictStatus" setting:"public"`
 	// LatePolicy handles a success that arrives after its payment ended: book, reverse or operator (the default).
 	LatePolicy string `koanf:"latePolicy" setting:"public"`
-	// DuplicateBatches handles a batch that repeats a row of one of the same or the previous day: report (the default: it is
-	// paid, and the response names the other batch) or hold (it waits for an operator's approval).
-	DuplicateBatches string `koanf:"duplicateBatches" setting:"public"`
 	// Country, such as KE, gives national phone numbers in CSV and xlsx batches their calling code: 0712000112 is read as 254712000112.
 	Country string `koanf:"country" setting:"public"`
 	// PartialRefunds allows several refunds of a payment, up to its amount. By default a payment has one refund.
@@ -102,24 +99,10 @@ type Fees struct {
 
 // Checks are a tenant's guards against mistakes in flows and hooks, and against a ledger that was set back.
 type Checks struct {
-	// Strict rejects what is usually a mistake, such as a null input of a leg or an unknown output of a hook.
-	Strict bool `koanf:"strict"`
-	// StrictHooks raises an incident at an unknown name or a type error in the process of a screening or fees hook, if strict is set too.
-	// By default these give null, so a misspelt field of a service's response lets a payment through.
-	StrictHooks bool `koanf:"strictHooks"`
-	// KnownPayers fails a scheduled payment or a batch's row whose payer is an alias, such as a phone number, that has no account at
-	// the acceptance. By default that payer is looked up again when it is due, and may then be a stranger.
-	KnownPayers bool `koanf:"knownPayers"`
-	// AuthorizedStarts lets hub.transfer.start debit its accounts only as payhub.payment.start may, or for a checked refund or a consented
-	// request. By default that job pays from any account.
-	AuthorizedStarts bool `koanf:"authorizedStarts"`
-	// RecordedConsent lets a request to pay skip the grant of authorizedStarts only if the payment API or a Mojaloop one-time password
-	// has recorded its payer's consent. By default the flow's variable consent is trusted.
-	RecordedConsent bool `koanf:"recordedConsent"`
 	// LedgerRestarts lets payments wait after a restart of the built-in ledger's PostgreSQL until the ledger has been compared with the
 	// operations store. By default they wait for at most 20 seconds, and can then spend debits again that the ledger has lost.
 	LedgerRestarts bool `koanf:"ledgerRestarts"`
-	// ExchangeRates bound the rates of the exchanges that flows add. With strict, any other exchange is rejected.
+	// ExchangeRates bound the rates of the exchanges that flows add. Any other exchange is rejected.
 	ExchangeRates []RateBand `koanf:"exchangeRates"`
 }
 
@@ -352,9 +335,6 @@ func (l *Loaded) validateTenants(refuse func(key, format string, args ...any)) {
 		if t.CollectionRepeats < 0 || t.CollectionRepeats > maxCollectionRepeats {
 			refuse("hub.tenants", "has a tenant %q whose collectionRepeats is %d: must be 0 to %d", t.ID, t.CollectionRepeats, maxCollectionRepeats)
 		}
-		if t.Checks.RecordedConsent && !t.Checks.AuthorizedStarts {
-			refuse("hub.tenants", "has a tenant %q with checks.recordedConsent, which needs checks.authorizedStarts", t.ID)
-		}
 		for _, account := range t.SuspenseAccounts {
 			if slices.Contains(t.EscrowAccounts, account) {
 				refuse("hub.tenants", "has a tenant %q with %q in both escrowAccounts and suspenseAccounts: give each use its own", t.ID, account)
@@ -362,7 +342,6 @@ func (l *Loaded) validateTenants(refuse func(key, format string, args ...any)) {
 		}
 		choice("scheme", t.Scheme, "local", "mojaloop")
 		choice("latePolicy", t.LatePolicy, "book", "reverse", "operator")
-		choice("duplicateBatches", t.DuplicateBatches, "report", "hold")
 		choice("accountSystem.kind", t.AccountSystem.Kind, l.accountSystemKinds()...)
 		choice("mojaloop.version", t.Mojaloop.Version, "1.0", "1.1", "2.0")
 		choice("mojaloop.format", t.Mojaloop.Format, "fspiop", "iso20022")

@@ -63,9 +63,6 @@ func (l *Loaded) validate() error {
 	if l.Shutdown.Delay < 0 {
 		refuse("shutdown.delay", "is %s: must not be negative", l.Shutdown.Delay)
 	}
-	if r := l.Hub.SecretReferences; r != "anywhere" && r != StrictReferences {
-		refuse("hub.secretReferences", "is %q: must be anywhere or strict", r)
-	}
 	if l.Hub.JobWait < 0 {
 		refuse("hub.jobWait", "is %s: must not be negative", l.Hub.JobWait)
 	}

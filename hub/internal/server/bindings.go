@@ -134,6 +134,9 @@ func rebind(n *node, tenants *tenant.Directory, store *ops.Store) (changed []str
 
 // obstacles lists what a tenant has to change in its settings after an upgrade, before it can pay.
 func (b *bindings) obstacles(ctx context.Context, t tenant.Tenant) (reasons []string) {
+	if err := b.starter.CheckUpToDate(t.ID); err != nil {
+		reasons = append(reasons, err.Error())
+	}
 	for _, purpose := range retiredPurposes {
 		if unbound, is := errors.AsType[*hooks.BindingError](b.starter.RequireBinding(ctx, t, purpose)); is {
 			reasons = append(reasons, unbound.Reason)

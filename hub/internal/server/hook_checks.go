@@ -16,10 +16,10 @@ import (
 // hookCheckTimeout keeps a slow operations store from blocking the reload of a configuration file.
 const hookCheckTimeout = 10 * time.Second
 
-// checkHookProcesses rejects a BPMN file with a process that is faulty as the hook of a tenant with checks.strict.
+// checkHookProcesses rejects a BPMN file with a process that is faulty as the hook of a tenant.
 func checkHookProcesses(tenants *tenant.Directory, name string, content []byte) error {
-	hasStrictHook := func(t tenant.Tenant) bool { return len(strictHookProcesses(t)) > 0 }
-	if !slices.ContainsFunc(tenants.All(), hasStrictHook) {
+	hasHookProcess := func(t tenant.Tenant) bool { return len(hookProcesses(t)) > 0 }
+	if !slices.ContainsFunc(tenants.All(), hasHookProcess) {
 		return nil
 	}
 	model, err := bpmn.Read(name, content)
@@ -35,10 +35,10 @@ func checkHookProcesses(tenants *tenant.Directory, name string, content []byte) 
 	return errors.Join(wrong...)
 }
 
-// strictHookProcesses returns the hooks that a tenant with checks.strict binds to processes.
-func strictHookProcesses(t tenant.Tenant) []contract.HookCall {
+// hookProcesses returns the hooks that a tenant binds to processes.
+func hookProcesses(t tenant.Tenant) []contract.HookCall {
 	calls := slices.Concat(t.BoundHooks(contract.RolePayer), t.BoundHooks(contract.RolePayee))
-	return slices.DeleteFunc(calls, func(call contract.HookCall) bool { return !t.Checks.Strict || call.Process == "" })
+	return slices.DeleteFunc(calls, func(call contract.HookCall) bool { return call.Process == "" })
 }
 
 // checkNewHooks rejects the bindings that next adds, if the operations store has a faulty process for one. Running hooks stay.
@@ -46,9 +46,9 @@ func checkNewHooks(ctx context.Context, store *ops.Store, current, next *tenant.
 	var wrong []error
 	for _, t := range next.All() {
 		before, _ := current.Get(t.ID)
-		for _, call := range strictHookProcesses(t) {
+		for _, call := range hookProcesses(t) {
 			isSame := func(old contract.HookCall) bool { return old.Process == call.Process && old.Hook == call.Hook }
-			if store == nil || slices.ContainsFunc(strictHookProcesses(before), isSame) {
+			if store == nil || slices.ContainsFunc(hookProcesses(before), isSame) {
 				continue
 			}
 			p, err := latestProcess(ctx, store, call.Process)

@@ -32,6 +32,7 @@ func openIntake(h *Host, tenants *tenant.Directory, models *deployed.Models) err
 	}
 	h.starter.OwnCustomer, h.starter.SchemeNames = ownCustomers(h), schemeNames(h.Hub.Tenants)
 	h.starter.RequireBinding, h.starter.Recovery = requireBinding(h), recoveryBarrier(h)
+	h.starter.Outdated = h.Outdated
 	rails, err := h.rails()
 	if err != nil {
 		return err

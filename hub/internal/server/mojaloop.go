@@ -126,7 +126,7 @@ func openParticipant(n *node, t config.Tenant, h *Host) (*mojaloop.Participant, 
 		},
 	}
 	o.PasswordAccepted = func(ctx context.Context, request string) error {
-		return consent.Record(ctx, h.Client, tenant.Tenant{ID: t.ID, Checks: checksOf(t)}, request)
+		return consent.Record(ctx, h.Client, t.ID, request)
 	}
 	if m.ILP == "v4" {
 		o.ILP = ilp.V4

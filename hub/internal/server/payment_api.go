@@ -95,7 +95,7 @@ func serveBatches(h *Host, orders *v1.API) error {
 	payees := payroll.PayeeSearch{Engine: h.Client, Now: time.Now, Places: payroll.Places{
 		Tenants: h.intake.Tenants, Rails: h.intake.Rails, Gate: directory.Gate, System: orders.AccountSystem, AtScheme: orders.LookUpAtScheme,
 	}}
-	parties := batch.PartySearchHandler(h.Client, knownPayersOf(h), payees.Run, time.Now)
+	parties := batch.PartySearchHandler(h.Client, payees.Run, time.Now)
 	h.workers.serve("batches", []sdk.Handler{batch.Handler(h.starter, h.intake), parties})
 	return nil
 }

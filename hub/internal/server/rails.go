@@ -76,7 +76,7 @@ func configureRail(n *node, c *places.Configured, r config.Rail, settings map[st
 			return errors.New(`lowBalance must be an amount with its currency, such as "50000 KES"`)
 		}
 	}
-	c.HoldReportsLikeRows, c.Rows = r.HoldReportsLikeRows, places.StatementRows(r.StatementRows)
+	c.Rows = places.StatementRows(r.StatementRows)
 	if err := c.Rows.Validate(); err != nil {
 		return err
 	}

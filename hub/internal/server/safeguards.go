@@ -4,13 +4,10 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"slices"
 	"time"
 
-	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
-	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/execution/places"
 	"github.com/payhub/payhub/hub/internal/execution/receipts"
 	"github.com/payhub/payhub/hub/internal/orders/batch"
@@ -41,18 +38,7 @@ func (s safeguards) BindPayer(ctx context.Context, p *payment.Payment, lookUp pa
 		return nil, err
 	}
 	order := payers.Order{Engine: s.host.Client, Tenant: p.Terms.Tenant, ID: p.Terms.TransactionID}
-	return order.Bind(ctx, p.Terms.Payer, knownPayersOf(s.host), lookUp)
-}
-
-// knownPayersOf reads a tenant's checks.knownPayers. A binding is final, so it waits for a node that has the latest settings.
-func knownPayersOf(h *Host) payers.Check {
-	return func(tenant string) (bool, error) {
-		i := slices.IndexFunc(h.Hub.Tenants, func(t config.Tenant) bool { return t.ID == tenant })
-		if i < 0 {
-			return false, &sdk.Busy{After: time.Second, Cause: errors.New("this node lacks the tenant " + tenant)}
-		}
-		return h.Hub.Tenants[i].Checks.KnownPayers, h.lease.Check(time.Now())
-	}
+	return order.Bind(ctx, p.Terms.Payer, lookUp)
 }
 
 func (s safeguards) Claim(ctx context.Context, c claim.Claimant) (payment.Claim, error) {

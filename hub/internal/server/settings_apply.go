@@ -23,10 +23,8 @@ func (f *follower) Propose(ctx context.Context, c settings.Change) (settings.Cha
 	if err := next.CheckSecrets(settingsKinds); err != nil {
 		return c, f.reject(err)
 	}
-	if f.root.Hub.SecretReferences == config.StrictReferences {
-		if err := next.CheckReferences(settingsKinds); err != nil {
-			return c, f.reject(err)
-		}
+	if err := next.CheckReferences(settingsKinds); err != nil {
+		return c, f.reject(err)
 	}
 	history, err := f.History(ctx)
 	if err != nil {

@@ -42,7 +42,7 @@ func tenantsOf(n *node, configured []config.Tenant) (*tenant.Directory, error) {
 			AccountSystem: cmp.Or(t.AccountSystem.Kind, "ledger"), ConflictStatus: t.ConflictStatus, LatePolicy: contract.LatePolicy(t.LatePolicy),
 			SignatureMode: t.Signature.Mode, SignatureKey: t.Signature.Key, SignKey: t.Signature.SignKey,
 			CallbackHosts: t.Callbacks.Hosts, CallbackPrivate: t.Callbacks.Private || n.dev,
-			CallbackMethod: t.Callbacks.Method, Times: timesOf(t), HoldDuplicateBatches: t.DuplicateBatches == "hold",
+			CallbackMethod: t.Callbacks.Method, Times: timesOf(t),
 			PartialRefunds: t.PartialRefunds, Rails: railIDs(t), Routes: routesOf(t), Limited: len(t.PayerLimits) > 0, Hooks: bound, Pins: pins,
 			Fees: feesOf(t.Fees), Checks: checksOf(t), Country: t.Country, Systems: systemsOf(t), CollectionKeys: t.CollectionKeys,
 			CollectionRepeats: t.CollectionRepeats, Bound: purposes,
@@ -128,8 +128,7 @@ func feesOf(f config.Fees) tenant.Fees {
 }
 
 func checksOf(t config.Tenant) tenant.Checks {
-	checks := tenant.Checks{Strict: t.Checks.Strict, AuthorizedStarts: t.Checks.AuthorizedStarts, ReservedSuspense: comparedSuspense(t)}
-	checks.RecordedConsent, checks.StrictHooks = t.Checks.RecordedConsent, t.Checks.StrictHooks
+	checks := tenant.Checks{ReservedSuspense: comparedSuspense(t)}
 	for _, band := range t.Checks.ExchangeRates {
 		checks.ExchangeRates = append(checks.ExchangeRates, money.RateBand(band))
 	}

@@ -42,14 +42,14 @@ func likelyScope(p *bpmn.Process, isFlow bool) scope {
 	return fees
 }
 
-// CheckHook returns an error if a tenant with checks.strict binds the process as a hook, and it has a finding as that hook.
+// CheckHook returns an error if a tenant binds the process as a hook, and it has a finding as that hook.
 func CheckHook(t tenant.Tenant, p *bpmn.Process) error {
 	for _, call := range slices.Concat(t.BoundHooks(contract.RolePayer), t.BoundHooks(contract.RolePayee)) {
-		if !t.Checks.Strict || call.Process != p.ID {
+		if call.Process != p.ID {
 			continue
 		}
 		if found := findings(p, hookScope(call.Hook)); len(found) > 0 {
-			return fmt.Errorf("tenant %q has checks.strict, and its %s hook is faulty: %s", t.ID, call.Hook, strings.Join(found, "; "))
+			return fmt.Errorf("the %s hook of tenant %q is faulty: %s", call.Hook, t.ID, strings.Join(found, "; "))
 		}
 	}
 	return nil

@@ -104,19 +104,17 @@ func TestTheInputsAndHeadersOfATask(t *testing.T) {
 	}
 }
 
-func TestOnlyAStrictTenantsOwnHookIsRejected(t *testing.T) {
+func TestOnlyATenantsOwnHookIsRejected(t *testing.T) {
 	p := process(t, "", `payment.state = "COMMITTED"`)
 	for _, c := range []struct {
 		hooks    contract.RoleHooks
-		strict   bool
 		rejected bool
 	}{
-		{contract.RoleHooks{Screening: contract.Binding{Process: "p"}}, true, true},
-		{contract.RoleHooks{Screening: contract.Binding{Process: "p"}}, false, false},
-		{contract.RoleHooks{Screening: contract.Binding{Process: "other"}}, true, false},
-		{contract.RoleHooks{Notification: contract.Binding{Process: "p"}}, true, false},
+		{contract.RoleHooks{Screening: contract.Binding{Process: "p"}}, true},
+		{contract.RoleHooks{Screening: contract.Binding{Process: "other"}}, false},
+		{contract.RoleHooks{Notification: contract.Binding{Process: "p"}}, false},
 	} {
-		err := fieldlint.CheckHook(tenant.Tenant{ID: "a", Hooks: contract.Hooks{Payer: c.hooks}, Checks: tenant.Checks{Strict: c.strict}}, p)
+		err := fieldlint.CheckHook(tenant.Tenant{ID: "a", Hooks: contract.Hooks{Payer: c.hooks}}, p)
 		if (err != nil) != c.rejected {
 			t.Errorf("%+v: %v", c, err)
 		}

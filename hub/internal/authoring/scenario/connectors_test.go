@@ -124,8 +124,6 @@ func TestAMistakeInAStrictHookPaysNobody(t *testing.T) {
 	} {
 		strict := "settings: init\n" + listed + screened + `  - expect: {state: RECEIVED, incident: "` + c.incident + `"}`
 		mustPass(t, runScreening(t, strict, c.changes...))
-		lenient := strings.Replace(listed+screened, "{hooks:", "{checks: {strictHooks: false}, hooks:", 1)
-		mustPass(t, runScreening(t, "settings: init\n"+lenient+"  - expect: {state: COMMITTED}", c.changes...))
 	}
 }
 
@@ -169,18 +167,16 @@ func TestAScreeningThatFailsOpenIsNamed(t *testing.T) {
 		hit        = `<boundaryEvent id="hit" attachedToRef="call"><errorEventDefinition/></boundaryEvent>`
 	)
 	for _, c := range []struct {
-		want, checks string
-		changes      []string
+		want    string
+		changes []string
 	}{
-		{"", "true", []string{"=if listed then", "=if listed = true then"}},
-		{"call gets an empty response", "false", []string{"=if listed then", "=if listed = true then"}},
-		{"call does not respond, call gets an empty response", "true", []string{hit, hit + toYes + timer + "</boundaryEvent>"}},
-		{"call gets the status 401", "true", []string{
+		{"", []string{"=if listed then", "=if listed = true then"}},
+		{"call does not respond, call gets an empty response", []string{hit, hit + toYes + timer + "</boundaryEvent>"}},
+		{"call gets the status 401", []string{
 			hit, onlyListed + toYes + "<errorEventDefinition/></boundaryEvent>", `<process id="wait"`, declared,
 		}},
 	} {
-		setup := strings.Replace(screened, "{hooks:", "{checks: {strictHooks: "+c.checks+"}, hooks:", 1)
-		report := runScreening(t, "settings: init"+setup+listed, c.changes...)
+		report := runScreening(t, "settings: init"+screened+listed, c.changes...)
 		mustPass(t, report)
 		got := strings.Join(report.Warnings, ", ")
 		if strings.ReplaceAll(got, "the screening hook screen allows a payment that it must reject if ", "") != c.want {

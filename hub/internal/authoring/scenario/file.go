@@ -79,8 +79,6 @@ type tenantSpec struct {
 }
 
 type checksSpec struct {
-	Strict        bool             `yaml:"strict"`
-	StrictHooks   bool             `yaml:"strictHooks"`
 	ExchangeRates []money.RateBand `yaml:"exchangeRates"`
 }
 

@@ -27,9 +27,9 @@ var irrelevantSettings = []string{
 	"engine.clusterId", "engine.zone", "engine.heartbeat", "engine.commitDelay", "engine.secret", "engine.disk", "engine.flush",
 	"engine.snapshot", "grpc", "http", "management", "node", "gossip", "scheme", "callbacks", "gateway", "operations", "backup", "roles",
 	"exporters", "audit", "tracing", "shutdown", "mask", "log",
-	"hub.gateway", "hub.security", "hub.key", "hub.jobWait", "hub.maxJobs", "hub.secretReferences", "hub.callbackProxy", "hub.peers",
+	"hub.gateway", "hub.security", "hub.key", "hub.jobWait", "hub.maxJobs", "hub.callbackProxy", "hub.peers",
 	"connectors.clients", "connectors.secrets", "connectors.http.certificates", "connectors.custom", "connectors.mail", "connectors.webhook",
-	"tenant.clients", "tenant.conflictStatus", "tenant.duplicateBatches", "tenant.country", "tenant.collectionKeys", "tenant.directory",
+	"tenant.clients", "tenant.conflictStatus", "tenant.country", "tenant.collectionKeys", "tenant.directory",
 	"tenant.signature", "tenant.callbacks", "tenant.accountSystem", "tenant.rails", "tenant.mojaloop", "tenant.gsma", "tenant.mpesa",
 }
 

@@ -1,8 +1,10 @@
 package scenario
 
 import (
+	"encoding/json"
 	"fmt"
 	"maps"
+	"reflect"
 	"slices"
 
 	"github.com/goccy/go-yaml"
@@ -68,19 +70,32 @@ func overlaid(below, above map[string]any) map[string]any {
 
 // UnmarshalYAML implements yaml.NodeUnmarshaler. Which keys are valid depends on whether the case has settings, so it reads both forms.
 func (t *tenantSpec) UnmarshalYAML(node ast.Node) error {
+	value, err := jsonValue(node)
+	if err != nil {
+		return err
+	}
+	current, err := config.WithoutRetired(value)
+	if err != nil {
+		return err
+	}
 	type withoutSettings tenantSpec
-	misfit := yaml.NodeToValue(node, (*withoutSettings)(t), yaml.Strict())
+	var misfit error
+	if reflect.DeepEqual(current, value) { // Only the node has the lines for an error.
+		misfit = yaml.NodeToValue(node, (*withoutSettings)(t), yaml.Strict())
+	} else {
+		text, _ := json.Marshal(current) // It was read from JSON.
+		misfit = yaml.UnmarshalWithOptions(text, (*withoutSettings)(t), yaml.Strict())
+	}
 	var own struct {
 		Accounts accounts `yaml:"accounts"`
 	}
 	if err := yaml.NodeToValue(node, &own); err != nil {
 		return err
 	}
-	value, err := jsonValue(node)
-	t.changes, _ = value.(map[string]any)
+	t.changes, _ = current.(map[string]any)
 	delete(t.changes, "accounts")
 	t.Accounts, t.misfit = own.Accounts, misfit
-	return err
+	return nil
 }
 
 // accounts are those of a tenant, by name.

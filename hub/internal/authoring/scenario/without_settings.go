@@ -56,7 +56,7 @@ func (r *run) directory() (*tenant.Directory, error) {
 			ID: id, Flow: contract.PaymentBetweenAccounts, Scheme: cmp.Or(t.Scheme, tenant.SchemeLocal),
 			AccountSystem: "ledger", Systems: t.systems(),
 			Hooks:  *cmp.Or(t.Hooks, &contract.Hooks{}),
-			Checks: tenant.Checks{Strict: checks.Strict, StrictHooks: checks.StrictHooks, ExchangeRates: checks.ExchangeRates},
+			Checks: tenant.Checks{ExchangeRates: checks.ExchangeRates},
 			Fees: tenant.Fees{
 				Accounts: t.Fees.Accounts, Rounding: money.Rounding(t.Fees.Rounding), MaxPercent: t.Fees.MaxPercent, MaxFlat: t.Fees.MaxFlat,
 			},

@@ -20,7 +20,7 @@ const (
 type Change struct {
 	State string `json:"state"`
 	File  string `json:"file"`
-	// Setting is empty for a whole file. One of the tenants has the same name for each of them, such as hub.tenants.checks.strict.
+	// Setting is empty for a whole file. One of the tenants has the same name for each of them, such as hub.tenants.fees.maxPercent.
 	Setting string `json:"setting,omitempty"`
 	Tenant  string `json:"tenant,omitempty"`
 	// Detail is the setting's value in JSON, or what happens to the file.

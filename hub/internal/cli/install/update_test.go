@@ -30,7 +30,7 @@ func updated(t *testing.T, dir string, enable ...string) (lines []string) {
 
 // earlier lacks some settings, and has a user's edits.
 var earlier = strings.NewReplacer(
-	"commitDelay: 25ms\n", "# Our own note.\n", "incremental: true\n", "\n", ", recordedConsent: true", "", "duplicateBatches: hold\n", "\n",
+	"commitDelay: 25ms\n", "# Our own note.\n", "incremental: true\n", "\n", "compareSuspense: true\n", "\n", "partialRefunds: true\n", "\n",
 	`"recover", `, "", "maxPercent: 25", "maxPercent: 3",
 )
 
@@ -51,7 +51,9 @@ func TestAnUpdateKeepsEditsAndAddsNoRuleUnasked(t *testing.T) {
 		f := &Folder{dir: o.Dir}
 
 		got := slices.DeleteFunc(updated(t, o.Dir), func(line string) bool { return line == "applied verify-audit.sh" })
-		offers := []string{"offered hub.tenants.checks.recordedConsent", "offered hub.tenants.duplicateBatches", "offered operations.fourEyes"}
+		offers := []string{
+			"offered hub.tenants.partialRefunds", "offered hub.tenants.reconciliation.compareSuspense", "offered operations.fourEyes",
+		}
 		applied := []string{"applied backup.incremental", "applied engine.commitDelay", "applied restore.sh"}
 		if want := append(applied, offers...); !slices.Equal(got, want) {
 			t.Errorf("%s: the changes are %q, want %q", target, got, want)

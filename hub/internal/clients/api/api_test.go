@@ -69,7 +69,6 @@ func newHubAt(t testing.TB, now func() time.Time, options ...api.Option) *hub {
 		tenant.Tenant{ID: "bluebank", Flow: "local-transfer", Scheme: tenant.SchemeLocal, AccountSystem: "ledger"},
 		tenant.Tenant{
 			ID: "oldbank", Flow: "local-transfer", Scheme: tenant.SchemeLocal, AccountSystem: "ledger", DefaultPayee: "bluebank", ConflictStatus: 400, LatePolicy: contract.LateBook,
-			HoldDuplicateBatches: true,
 		},
 		tenant.Tenant{
 			ID: "patientbank", Flow: "local-transfer", Scheme: tenant.SchemeLocal, AccountSystem: "ledger", DefaultPayee: "bluebank",

@@ -179,6 +179,7 @@ func TestThePayerAnswersOnce(t *testing.T) {
 	h := newHub(t)
 	id, _ := h.call("POST", "/channel/transactionRequest", payment).json["transactionId"].(string)
 	path := "/channel/transactionRequest/" + id + "/consent"
+	request := h.only(t) // the record of the answer will be a second instance
 	for _, c := range []struct {
 		path, body, tenant string
 		status             int
@@ -199,7 +200,7 @@ func TestThePayerAnswersOnce(t *testing.T) {
 	if got := h.call("POST", path, `{"accept":true}`, "Platform-TenantId: bluebank"); got.status != 200 || h.published != `{"consent":{"accept":true}}` {
 		t.Errorf("%d %s, published %s", got.status, got.text, h.published)
 	}
-	h.set(t, "consent", `{"outcome":"done"}`)
+	request.variables["consent"] = []byte(`{"outcome":"done"}`)
 	if got := h.call("POST", path, `{"accept":true}`, "Platform-TenantId: bluebank"); got.status != 200 || got.header.Get("X-Idempotency-Replayed") != "true" {
 		t.Errorf("again: %d %s", got.status, got.text)
 	}

@@ -30,7 +30,7 @@ func (a *API) consent(r *http.Request) reply {
 		if p != nil || before != "" || !accept {
 			return before, p
 		}
-		if err := consent.Record(ctx, a.engine, payer, id); err != nil {
+		if err := consent.Record(ctx, a.engine, payer.ID, id); err != nil {
 			return "", engineProblem(ctx, err, "")
 		}
 		return "", nil

@@ -136,8 +136,7 @@ func (h payments) consent(ctx context.Context, viewer public.Viewer, p found, ac
 		}
 	}
 	if accept {
-		payer, _ := h.Orders.Tenants.Get(p.Terms.Tenant)
-		if err := consent.Record(ctx, h.Engine, payer, p.key.Key); err != nil {
+		if err := consent.Record(ctx, h.Engine, p.Terms.Tenant, p.key.Key); err != nil {
 			return p, err
 		}
 	}

@@ -19,8 +19,8 @@ func (t Tenant) BoundHooks(role string) (bound []contract.HookCall) {
 		{Hook: contract.HookNotification, Binding: h.Notification},
 	} {
 		if call.Binding != (contract.Binding{}) {
-			call.Tenant, call.Role, call.Strict = t.ID, role, t.Checks.Strict
-			call.StrictProcess = t.Checks.Strict && t.Checks.StrictHooks && call.Process != ""
+			// Stored payments keep the checks that they were accepted with, so each call states its own.
+			call.Tenant, call.Role, call.Strict, call.StrictProcess = t.ID, role, true, call.Process != ""
 			bound = append(bound, call)
 		}
 	}

@@ -99,9 +99,6 @@ type Tenant struct {
 	// LatePolicy says what happens by itself when a payment's success comes after its end; empty leaves it to a person.
 	LatePolicy contract.LatePolicy
 
-	// HoldDuplicateBatches holds a batch with the same payments as a recent one until an operator approves it.
-	HoldDuplicateBatches bool
-
 	// Country is the code of ISO 3166-1 by which national phone numbers in its payrolls are read. It may be empty.
 	Country string
 

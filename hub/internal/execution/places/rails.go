@@ -33,9 +33,7 @@ type Configured struct {
 	// Keys authenticate the reports of incoming payments, and References maps those to accounts.
 	Keys       []string
 	References References
-	// HoldReportsLikeRows becomes [payment.Evidence.HoldIfLikeRow].
-	HoldReportsLikeRows bool
-	Rows                StatementRows
+	Rows       StatementRows
 
 	Gate   *gate.Gate
 	Engine *sdk.Client

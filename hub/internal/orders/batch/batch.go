@@ -150,8 +150,6 @@ type Submission struct {
 	Order  contract.BatchOrder
 	Rows   *Rows
 	Hash   []byte // of the request: the same id with another hash is a conflict
-	// HoldDuplicate keeps a batch with duplicate rows from starting until [Decide] approves it.
-	HoldDuplicate bool
 	// Unclaimed are the ids of recent batches that an earlier release has stored. The engine has no list of those.
 	Unclaimed []string
 	// Notes are stored if the batch is held. They may be nil.
@@ -207,7 +205,7 @@ func submit(ctx context.Context, engine Engine, s Submission) (r Receipt, err er
 		if s.RepeatsExpired != "" {
 			r.DuplicateOf, r.DuplicateRows = s.RepeatsExpired, s.Order.Payments
 		}
-		r.Held = s.Order.Draft || s.HoldDuplicate && r.DuplicateRows > 0
+		r.Held = s.Order.Draft || r.DuplicateRows > 0
 		if err := startPayerSearch(ctx, engine, s.Tenant, s.Order); err != nil {
 			return r, err
 		}

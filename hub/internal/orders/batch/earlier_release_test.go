@@ -21,7 +21,7 @@ import (
 )
 
 const (
-	holdingTenants = "[{id: greenbank, defaultPayee: bluebank, duplicateBatches: hold}, bluebank]"
+	holdingTenants = "[{id: greenbank, defaultPayee: bluebank}, bluebank]"
 	asPayerBank    = "Platform-TenantId: " + dev.PayerBank
 )
 
@@ -126,7 +126,7 @@ func storeAsFormat3(t *testing.T, p *dev.Process, key string) (id string) {
 }
 
 func TestABatchOfAnEarlierRelease(t *testing.T) {
-	const rerouted = "[{id: greenbank, defaultPayee: redbank, duplicateBatches: hold}, bluebank, redbank]"
+	const rerouted = "[{id: greenbank, defaultPayee: redbank}, bluebank, redbank]"
 	t.Run("is repeated after a change of routes", func(t *testing.T) {
 		hubtest.Test(t, func(t *testing.T) {
 			p := dev.Start(t, "", "--hub.tenants", rerouted)
@@ -178,6 +178,9 @@ func storeUnderFirstID(t *testing.T, p *dev.Process, key, rowsOf string) (id str
 	}
 	order.ID, order.CorrelationID = batch.ID(dev.PayerBank, key), key
 	submit(t, client, order, &rows)
+	if err := batch.Decide(t.Context(), client, dev.PayerBank, order.ID, batch.Decision{Approved: true}); err != nil {
+		t.Fatal(err)
+	}
 	return order.ID
 }
 

@@ -40,10 +40,8 @@ func startPayerSearch(ctx context.Context, engine Engine, tenant string, order c
 }
 
 // PartySearchHandler serves contract.JobBatchPayers, also for [StartPayeeSearch]. A job may be repeated, and the first account that is
-// found for a payer stands. knownPayers returns a tenant's check of that name.
-func PartySearchHandler(
-	client *sdk.Client, knownPayers func(tenant string) (bool, error), payees PayeeSearch, now func() time.Time,
-) sdk.Handler {
+// found for a payer stands.
+func PartySearchHandler(client *sdk.Client, payees PayeeSearch, now func() time.Time) sdk.Handler {
 	type input struct {
 		Request     contract.BatchPayersRequest `json:"request" required:"handler"`
 		FindsPayees bool                        `json:"findsPayees"`
@@ -60,7 +58,7 @@ func PartySearchHandler(
 			if request := job.Variables.Request; job.Variables.FindsPayees {
 				err = payees(ctx, request.Tenant, request.Batch)
 			} else {
-				err = payerSearch{client, knownPayers, now, request}.run(ctx)
+				err = payerSearch{client, now, request}.run(ctx)
 			}
 			switch {
 			case err == nil:
@@ -75,9 +73,8 @@ func PartySearchHandler(
 }
 
 type payerSearch struct {
-	client      *sdk.Client
-	knownPayers payers.Check
-	now         func() time.Time
+	client *sdk.Client
+	now    func() time.Time
 	contract.BatchPayersRequest
 }
 
@@ -103,7 +100,7 @@ func (s payerSearch) run(ctx context.Context) error {
 }
 
 func (s payerSearch) storeAccount(ctx context.Context, party contract.Party) error {
-	_, err := bindingsOf(s.client, s.Tenant, s.Batch).Bind(ctx, party, s.knownPayers, func() (payers.Binding, error) {
+	_, err := bindingsOf(s.client, s.Tenant, s.Batch).Bind(ctx, party, func() (payers.Binding, error) {
 		found, err := lookup.AccountOf(ctx, s.client, s.Tenant, party)
 		responded := found.Outcome == contract.Done || found.IsRejected()
 		if err == nil && !responded {

@@ -57,11 +57,25 @@ func (s *Starter) CheckRecovered(ctx context.Context) error {
 // moved, because the provider may not repeat its report.
 func (s *Starter) checkSettings(ctx context.Context, t payment.Terms) error {
 	moved := t.Received != "" || t.ReturnOf != "" || t.PaidOut != ""
-	if s.AwaitSettings == nil || moved {
+	if moved {
+		return nil
+	}
+	if err := s.CheckUpToDate(t.Owner()); err != nil {
+		return &UnavailableError{Cause: err}
+	}
+	if s.AwaitSettings == nil {
 		return nil
 	}
 	if err := s.AwaitSettings(ctx); err != nil {
 		return &UnavailableError{Cause: err}
+	}
+	return nil
+}
+
+// CheckUpToDate returns an error while a tenant is among [Starter.Outdated]. Its operator has to learn what changes before it pays.
+func (s *Starter) CheckUpToDate(tenantID string) error {
+	if outdated := s.Outdated[tenantID]; outdated != nil {
+		return fmt.Errorf("tenant %q accepts no payments until payhub config apply has updated its settings: %w", tenantID, outdated)
 	}
 	return nil
 }

@@ -191,7 +191,7 @@ func (in Report) terms(on *places.Configured, id string, amount money.Amount) pa
 	if paidAt, err := time.Parse(time.RFC3339, text); err == nil {
 		t.PaidAt = max(paidAt.UnixMilli(), 0)
 	}
-	t.Evidence.HoldIfLikeRow = on.HoldReportsLikeRows && !in.evidence.Row
+	t.Evidence.HoldIfLikeRow = !in.evidence.Row
 	if in.Payee != nil {
 		t.Payee = reportedParty(*in.Payee)
 		return t

@@ -41,18 +41,17 @@ func (s *Starter) CheckQuote(ctx context.Context, id string, terms payment.Terms
 }
 
 // WithholdsPromise reports whether a quote must leave out what the payee gets, because the flow of the tenant's incoming transfers may
-// change the credit. net is true if the payer has ordered that amount. Strict checks then promise it, and reject a flow that lowers it.
+// change the credit. net is true if the payer has ordered that amount. The quote then promises it, and the hub rejects a flow that lowers it.
 func (s *Starter) WithholdsPromise(ctx context.Context, tenantID string, net bool) bool {
 	owner, _ := s.tenants.Get(tenantID)
 	flow, bound := owner.FlowFor(tenant.PurposeIncomingTransfer)
-	mustPromise := net && owner.Checks.Strict
-	if !bound || mustPromise || flow == flows.MojaloopIncomingTransfer {
+	if !bound || net || flow == flows.MojaloopIncomingTransfer {
 		return false
 	}
 	if adds, known := s.models.AddsLegs(ctx, flow); known {
 		return adds
 	}
-	return !owner.Checks.Strict || flow != contract.PaymentCollection // a changed copy may have the default flow's id
+	return flow != contract.PaymentCollection // a changed copy may have the default flow's id
 }
 
 // withDetails returns the terms, with the details if the payment may go over a Mojaloop scheme.

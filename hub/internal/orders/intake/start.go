@@ -38,6 +38,8 @@ type Starter struct {
 	Available func(payment.Terms) error
 	// AwaitSettings returns an error unless the node can confirm in time that it has the latest settings. It may be nil.
 	AwaitSettings func(context.Context) error
+	// Outdated has the tenants whose stored settings turn off a rule that now always holds.
+	Outdated map[string]error
 	// CallbackToken signs the callback addresses of a payment. If it is nil, they get a random token.
 	CallbackToken func(tenant, transactionID string) string
 	// SchemeNames has the fspId of each tenant in its Mojaloop scheme. It may be nil.
@@ -206,7 +208,7 @@ func bind(tenants *tenant.Directory, once *sdk.Once, terms *payment.Terms) []con
 	calls := hooks.Bind(once, hooks.Parties{Payer: payer, Payee: payee, Owner: owner.ID, Currency: terms.PayerCurrency(), Legs: true})
 	terms.Kind = terms.KindOrDefault()
 	calls, terms.Checks = hooks.Require(*terms, calls)
-	terms.Strict, terms.RateBands = owner.Checks.Strict, owner.Checks.BandsFrom(terms.Amount.Currency)
+	terms.Strict, terms.RateBands = true, owner.Checks.BandsFrom(terms.Amount.Currency)
 	terms.MaxFees = maxFees(*terms, owner)
 	if terms.Kind == payment.KindCollection && !terms.IsRepeat() {
 		terms.MaxRepeats = owner.CollectionRepeats

@@ -153,7 +153,7 @@ func (s *Service) store(ctx context.Context, order contract.BatchOrder, rows *ro
 	owner := rows.owner
 	order.File, order.Amounts = rows.rows.Hash(), rows.amounts()
 	submission := batch.Submission{
-		Tenant: owner.ID, Order: order, Rows: &rows.rows, Hash: batch.RequestHash(order), HoldDuplicate: owner.HoldDuplicateBatches,
+		Tenant: owner.ID, Order: order, Rows: &rows.rows, Hash: batch.RequestHash(order),
 		Unclaimed: s.unclaimed(ctx, owner.ID, order.TakenAt),
 	}
 	if order.Draft {

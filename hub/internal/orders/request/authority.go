@@ -13,16 +13,19 @@ import (
 	"github.com/payhub/payhub/hub/internal/records/refund"
 )
 
+// An Authority decides whether a flow may start a transfer. It answers the job itself, or returns nil if the start needs no permission.
+type Authority interface {
+	StartTransfer(ctx context.Context, job starts.TransferJob) sdk.Outcome[starts.TransferAnswer]
+}
+
 // Handlers serve contract.JobTransferStart and contract.JobRefundCheck. The log decides whether a transfer is new, so the job may come
-// any number of times. authority applies the tenants' checks.authorizedStarts. old is nil if the hub has no operations store.
-func Handlers(engine Engine, tenants *tenant.Directory, old *archive.Archive, authority *starts.Service) []sdk.Handler {
+// any number of times. old is nil if the hub has no operations store.
+func Handlers(engine Engine, tenants *tenant.Directory, old *archive.Archive, authority Authority) []sdk.Handler {
 	s := starter{engine, tenants, refund.New(engine, tenants, old, time.Now)}
 	start := func(ctx context.Context, job sdk.Job[authorizedInput]) sdk.Outcome[starts.TransferAnswer] {
 		in := job.Variables
-		if payer, _ := tenants.Get(in.Request.Tenant); payer.Checks.AuthorizedStarts {
-			if outcome := authority.StartTransfer(ctx, in.transferJob(job.JobInfo)); outcome != nil {
-				return outcome
-			}
+		if outcome := authority.StartTransfer(ctx, in.transferJob(job.JobInfo)); outcome != nil {
+			return outcome
 		}
 		return s.start(ctx, sdk.Job[startInput]{JobInfo: job.JobInfo, Variables: in.startInput})
 	}

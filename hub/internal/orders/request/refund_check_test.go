@@ -56,7 +56,7 @@ func TestWhatMayBeGivenBack(t *testing.T) {
 		t.Fatal(err)
 	}
 	gateway, client := sdktest.NewGateway(t)
-	defer sdktest.Run(t, client, request.Handlers(l, tenants, nil, nil)...)()
+	defer sdktest.Run(t, client, request.Handlers(l, tenants, nil, exempt{})...)()
 	for _, c := range []struct {
 		tenant, original, amount string
 		code                     contract.Code
@@ -111,7 +111,7 @@ func TestARefundWaitsForTheEndOfItsPayment(t *testing.T) {
 		t.Fatal(err)
 	}
 	gateway, client := sdktest.NewGateway(t)
-	defer sdktest.Run(t, client, request.Handlers(l, tenants, nil, nil)...)()
+	defer sdktest.Run(t, client, request.Handlers(l, tenants, nil, exempt{})...)()
 	for retries, want := range map[int32]string{3: "waiting", 1: "completed"} {
 		end := gateway.Await(t, gateway.Add(&gatewaypb.ActivatedJob{
 			Type: contract.JobRefundCheck, Retries: retries, Variables: `{"request":{"tenant":"bluebank","original":"half"}}`,

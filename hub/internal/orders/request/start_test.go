@@ -18,6 +18,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/internal/orders/request"
+	"github.com/payhub/payhub/hub/internal/orders/starts"
 	"github.com/payhub/payhub/hub/internal/records/refund"
 )
 
@@ -77,7 +78,7 @@ func play(t *testing.T, l *log, jobs ...string) (ends []sdktest.End) {
 		t.Fatal(err)
 	}
 	gateway, client := sdktest.NewGateway(t)
-	defer sdktest.Run(t, client, request.Handlers(l, tenants, nil, nil)...)()
+	defer sdktest.Run(t, client, request.Handlers(l, tenants, nil, exempt{})...)()
 	for _, variables := range jobs {
 		ends = append(ends, gateway.Await(t, gateway.Add(&gatewaypb.ActivatedJob{
 			Type: contract.JobTransferStart, Variables: variables, Retries: 3,
@@ -141,4 +142,11 @@ func TestWhatCannotBeStarted(t *testing.T) {
 	if len(l.started) != 0 {
 		t.Errorf("started %v", l.started)
 	}
+}
+
+// exempt is an authority for which every start is a consented request or a checked refund.
+type exempt struct{}
+
+func (exempt) StartTransfer(context.Context, starts.TransferJob) sdk.Outcome[starts.TransferAnswer] {
+	return nil
 }

@@ -58,7 +58,7 @@ func (s *Service) startTransfer(ctx context.Context, job TransferJob) (id string
 	case job.isConsented() && len(s.Grants.OfProcess(job.ProcessID)) == 0 && isRequest(job.Origin):
 		return "", reject(contract.CodeNotAdmitted, "the flow has set the variable consent, and no consent of the payer is on record")
 	case t.Payer.Type != "ACCOUNT_ID":
-		return "", reject(contract.CodeNotAdmitted, "under checks.authorizedStarts the payer is the ACCOUNT_ID of a credit or of a grant")
+		return "", reject(contract.CodeNotAdmitted, "the payer is the ACCOUNT_ID of a credit or of a grant")
 	}
 	if _, err := json.Marshal(r.Amount); err != nil {
 		return "", reject(contract.CodeInvalidRequest, "request.amount is no decimal number")
@@ -81,9 +81,8 @@ func (s *Service) isExempt(ctx context.Context, job TransferJob) (bool, error) {
 		return true, nil
 	}
 	if job.isConsented() && inRequest {
-		payer, _ := s.Orders.Tenants.Get(t.Tenant)
-		if counts, err := consent.Counts(ctx, s.Client, payer, t.Origin); counts || err != nil {
-			return counts, err
+		if isRecorded, err := consent.IsRecorded(ctx, s.Client, t.Tenant, t.Origin); isRecorded || err != nil {
+			return isRecorded, err
 		}
 	}
 	_, err := s.Client.Lookup(ctx, keyOf(t.Tenant, refund.TransferID(t.Tenant, t.Origin)))

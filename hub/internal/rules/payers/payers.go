@@ -28,9 +28,6 @@ type Binding = contract.BatchPayer
 // It returns the zero value if there is no account, or [ErrNoResponse].
 type Lookup func() (Binding, error)
 
-// Check returns a tenant's setting checks.knownPayers.
-type Check func(tenant string) (bool, error)
-
 // IsAlias reports whether a party's identifier can go to another customer.
 func IsAlias(party contract.Party) bool { return party.Type != "ACCOUNT_ID" }
 
@@ -58,7 +55,7 @@ func (o Order) Read(ctx context.Context, party contract.Party) (_ *Binding, stor
 
 // Bind returns a payer's binding, and makes it if there is none. After a restore, the caller first waits for the recovery, which
 // may bring an earlier binding.
-func (o Order) Bind(ctx context.Context, party contract.Party, knownPayers Check, lookUp Lookup) (*Binding, error) {
+func (o Order) Bind(ctx context.Context, party contract.Party, lookUp Lookup) (*Binding, error) {
 	if binding, stored, err := o.Read(ctx, party); err != nil || stored {
 		return binding, err
 	}
@@ -66,14 +63,8 @@ func (o Order) Bind(ctx context.Context, party contract.Party, knownPayers Check
 	if err != nil {
 		return nil, err
 	}
-	isFinal := found.Account != ""
-	if !isFinal && IsAlias(party) {
-		if isFinal, err = knownPayers(o.Tenant); err != nil {
-			return nil, err
-		}
-	}
 	var binding *Binding
-	if isFinal {
+	if found.Account != "" || IsAlias(party) { // An alias without an account could be a stranger's when the order is due.
 		binding = &found
 	}
 	once, err := register.Record(o.key(party), []byte(apiPayer), record{binding})

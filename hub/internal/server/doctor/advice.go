@@ -25,7 +25,6 @@ func Advise(c *config.Config) (advice []Advice) {
 	security, hasBackups := c.Gateway.Security, c.HasRole("engine") && c.Backup.Store != ""
 	add(security.Mode != "none" && security.PaymentStarts != "hub", "gateway.security.paymentStarts",
 		"Any worker can start a process that pays.")
-	add(c.Hub.SecretReferences != "strict", "hub.secretReferences", "Applied settings can copy a secret into any field.")
 	add(c.HasRole("connectors") && !c.Connectors.HTTP.LikeCamunda, "connectors.http.likeCamunda",
 		"REST tasks send requests and set variables differently from Camunda's connector runtime.")
 	add(c.HasRole("connectors") && !c.Connectors.HTTP.CheckTokenHosts, "connectors.http.checkTokenHosts",
@@ -49,18 +48,6 @@ var tenantSettings = []struct {
 	name, reason string
 	isSet        func(config.Tenant) bool
 }{
-	{
-		"checks.authorizedStarts", "the job hub.transfer.start pays from any account",
-		func(t config.Tenant) bool { return t.Checks.AuthorizedStarts },
-	},
-	{
-		"checks.recordedConsent", "a flow's variable counts as the payer's consent",
-		func(t config.Tenant) bool { return t.Checks.RecordedConsent },
-	},
-	{
-		"checks.strictHooks", "a misspelt name in a hook's process can let a payment through",
-		func(t config.Tenant) bool { return t.Checks.StrictHooks },
-	},
 	{
 		"partialRefunds", "a payment can have only one refund",
 		func(t config.Tenant) bool { return t.PartialRefunds },

@@ -14,7 +14,7 @@ var now = time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)
 
 func healthy() Facts {
 	daily := config.Reconciliation{Daily: "02:00"}
-	strict := config.Checks{Strict: true, KnownPayers: true, LedgerRestarts: true}
+	strict := config.Checks{LedgerRestarts: true}
 	c := &config.Config{
 		Roles: []string{"engine", "gateway", "hub", "connectors"}, Engine: config.Engine{ClusterSize: 3},
 		Node:       config.Peer{Security: config.Certificates{Cert: "node.crt"}},
@@ -25,8 +25,8 @@ func healthy() Facts {
 		Connectors: config.Connectors{HTTP: config.REST{Hosts: []string{"api.example"}}},
 		Hub: config.Hub{
 			Tenants: []config.Tenant{
-				{ID: "a", DefaultPayee: "b", Reconciliation: daily, DuplicateBatches: "hold", Fees: config.Fees{MaxPercent: 25}, Checks: strict},
-				{ID: "b", DefaultPayee: "a", Reconciliation: daily, DuplicateBatches: "hold", Fees: config.Fees{MaxPercent: 25}, Checks: strict},
+				{ID: "a", DefaultPayee: "b", Reconciliation: daily, Fees: config.Fees{MaxPercent: 25}, Checks: strict},
+				{ID: "b", DefaultPayee: "a", Reconciliation: daily, Fees: config.Fees{MaxPercent: 25}, Checks: strict},
 			},
 		},
 	}
@@ -60,11 +60,8 @@ func TestEachFaultGivesOneFindingWithAFix(t *testing.T) {
 		"warning retention: The operations":                          func(f *Facts) { f.Config.Operations.Retention = 0 },
 		"warning retention: Backups":                                 func(f *Facts) { f.Config.Backup.Retention = 0 },
 		"warning money-jobs":                                         func(f *Facts) { f.Config.Gateway.Security.MoneyJobs = "" },
-		"warning known-payers":                                       func(f *Facts) { f.Config.Hub.Tenants[0].Checks.KnownPayers = false },
 		"warning ledger-restarts":                                    func(f *Facts) { f.Config.Hub.Tenants[0].Checks.LedgerRestarts = false },
-		"warning strict-checks":                                      func(f *Facts) { f.Config.Hub.Tenants[0].Checks.Strict = false },
 		"warning unbounded-fees":                                     func(f *Facts) { f.Config.Hub.Tenants[0].Fees.MaxPercent = 0 },
-		"warning duplicate-batches":                                  func(f *Facts) { f.Config.Hub.Tenants[0].DuplicateBatches = "" },
 		"warning own-customers":                                      func(f *Facts) { f.Config.Hub.Tenants[0].Scheme = "mojaloop" },
 		"error recovery":                                             func(f *Facts) { f.AwaitsRecovery = true },
 		"warning node-tls":                                           func(f *Facts) { f.Config.Node = config.Peer{} },

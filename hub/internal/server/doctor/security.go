@@ -42,21 +42,9 @@ func (e *examination) authority() {
 			e.find("unbounded-fees", Warning, "Set the tenant's fees.maxPercent, and fees.maxFlat if it has flat fees.",
 				"A mistake in a flow or a tariff of tenant %q can charge a fee of any size.", t.ID)
 		}
-		if !t.Checks.Strict {
-			e.find("strict-checks", Warning, "Test the tenant's flows and hooks with checks.strict, and then set it.",
-				"A misspelt name in a flow or a table of tenant %q can charge the wrong party or let a payment through.", t.ID)
-		}
-		if !t.Checks.KnownPayers {
-			e.find("known-payers", Warning, "Set the tenant's checks.knownPayers.",
-				"A scheduled payment or a batch of tenant %q can debit a customer who got the payer's number after its acceptance.", t.ID)
-		}
 		if t.Scheme == "mojaloop" && !t.Mojaloop.OwnCustomersFirst {
 			e.find("own-customers", Warning, "Set the tenant's mojaloop.ownCustomersFirst.",
 				"Tenant %q sends payments between its own customers to the switch, which rejects them by default.", t.ID)
-		}
-		if t.DuplicateBatches != "hold" {
-			e.find("duplicate-batches", Warning, "Set the tenant's duplicateBatches to hold.",
-				"If tenant %q sends a corrected payroll, the rows that were paid are paid again.", t.ID)
 		}
 	}
 	if e.HasOtherLog {

@@ -31,7 +31,9 @@ flow: remittance
 payment: {amount: 10 USD, payee: "ACCOUNT_ID:blue-eur"}
 variables: {customData: {rate: 0.9}}
 tenants:
-  greenbank: {accounts: {usd: {balance: 0 USD}, eur: {balance: 100 EUR}}}
+  greenbank:
+    accounts: {usd: {balance: 0 USD}, eur: {balance: 100 EUR}}
+    checks: {exchangeRates: [{from: USD, to: EUR, min: "0.5", max: "2"}]}
   bluebank: {accounts: {blue-eur: {balance: 0 EUR}}}
 
 cases:

@@ -46,10 +46,6 @@ func (k *Kinds) addCredit(ctx context.Context, e *action.Effect, credit contract
 		e.Warn(contract.EffectWarning{Code: "may-be-return", TransactionID: payout},
 			"; the row may be the return of this account's payout %s, which a credit does not change", payout)
 	}
-	if on == nil || !on.HoldReportsLikeRows {
-		e.Warn(contract.EffectWarning{Code: "late-report"},
-			"; if the rail also reports this money under a reference that the row lacks, it is credited twice, which holdReportsLikeRows prevents")
-	}
 	return err
 }
 
