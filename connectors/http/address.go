@@ -26,23 +26,14 @@ func escapeAddress(address string) string {
 	return string(escaped)
 }
 
-// addParameters appends to a URL's query. Camunda's runtime keeps a parameter of the same name, whereas payhub's default replaces it.
-func (c *caller) addParameters(u *url.URL, parameters map[string]string) {
+// addParameters appends to a URL's query. Like Camunda's runtime, it keeps a parameter of the same name.
+func addParameters(u *url.URL, parameters map[string]string) {
 	if len(parameters) == 0 {
 		return
 	}
-	pairs := slices.DeleteFunc(strings.Split(u.RawQuery, "&"), func(pair string) bool {
-		escaped, _, _ := strings.Cut(pair, "=")
-		name, _ := url.QueryUnescape(escaped) // a broken name matches none
-		_, replaced := parameters[name]
-		return pair == "" || replaced && !c.likeCamunda
-	})
+	pairs := strings.FieldsFunc(u.RawQuery, func(c rune) bool { return c == '&' })
 	for _, name := range slices.Sorted(maps.Keys(parameters)) {
-		pair := url.QueryEscape(name) + "=" + url.QueryEscape(parameters[name])
-		if c.likeCamunda {
-			pair = strings.ReplaceAll(pair, "+", "%20")
-		}
-		pairs = append(pairs, pair)
+		pairs = append(pairs, strings.ReplaceAll(url.QueryEscape(name)+"="+url.QueryEscape(parameters[name]), "+", "%20"))
 	}
 	u.RawQuery = strings.Join(pairs, "&")
 }

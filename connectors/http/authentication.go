@@ -47,7 +47,7 @@ func (c *caller) authenticate(ctx context.Context, r *nethttp.Request, a Authent
 			return errors.New("authentication.name is missing: it is the name of the API key's header or parameter")
 		}
 		if a.APIKeyLocation == "query" {
-			c.addParameters(r.URL, map[string]string{a.APIKeyName: a.APIKeyValue})
+			addParameters(r.URL, map[string]string{a.APIKeyName: a.APIKeyValue})
 		} else {
 			r.Header.Set(a.APIKeyName, a.APIKeyValue)
 		}
@@ -73,15 +73,13 @@ func (c *caller) mayAskForToken(a Authentication) bool {
 // tokens keeps the token of each client registration until it expires.
 type tokens struct {
 	client *nethttp.Client
-	// unescaped sends Basic credentials as they are, like Camunda's runtime, and not form-encoded as RFC 6749 has it.
-	unescaped bool
 
 	mu      sync.Mutex
 	sources map[Authentication]*oauth.Source
 }
 
-func newTokens(client *nethttp.Client, unescaped bool) *tokens {
-	return &tokens{client: client, unescaped: unescaped, sources: map[Authentication]*oauth.Source{}}
+func newTokens(client *nethttp.Client) *tokens {
+	return &tokens{client: client, sources: map[Authentication]*oauth.Source{}}
 }
 
 // maxSources bounds the registrations that are remembered: a model could make up any number.
@@ -98,7 +96,7 @@ func (t *tokens) source(a Authentication) *oauth.Source {
 		client := *t.client
 		if a.ClientAuth == "credentialsBody" {
 			config.AuthStyle = oauth2.AuthStyleInParams
-		} else if t.unescaped {
+		} else {
 			client.Transport = basicAuth{next: client.Transport, user: a.ClientID, password: a.ClientSecret}
 		}
 		if a.Audience != "" {
@@ -119,7 +117,7 @@ func (t *tokens) forget(a Authentication, rejected *nethttp.Request) {
 	t.source(a).Invalidate(token)
 }
 
-// basicAuth replaces the credentials of each request.
+// basicAuth sends a client's credentials as they are, like Camunda's runtime, and not form-encoded as RFC 6749 has it.
 type basicAuth struct {
 	next           nethttp.RoundTripper
 	user, password string

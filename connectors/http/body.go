@@ -23,10 +23,10 @@ import (
 type object = map[string]any
 
 // content returns a request's body as it is sent, and its Content-Type. declared is the type that the task's headers give, if any.
-func (c *caller) content(in Request, declared string) (raw []byte, contentType string, err error) {
+func content(in Request, declared string) (raw []byte, contentType string, err error) {
 	raw = bytes.TrimSpace(in.Body)
 	hasBody := slices.Contains([]string{nethttp.MethodPost, nethttp.MethodPut, nethttp.MethodPatch}, in.method())
-	if len(raw) == 0 || string(raw) == "null" || c.likeCamunda && !hasBody {
+	if len(raw) == 0 || string(raw) == "null" || !hasBody {
 		return nil, declared, nil
 	}
 	var value any
@@ -47,14 +47,12 @@ func (c *caller) content(in Request, declared string) (raw []byte, contentType s
 		return raw, declared, err
 	case isObject && mediaType == "multipart/form-data":
 		return multipartBody(fields, declared, parameters["boundary"])
-	case isText && !c.likeCamunda:
-		return []byte(text), cmp.Or(declared, "text/plain; charset=utf-8"), nil
 	case isText:
 		raw = []byte(text)
 	case in.IgnoreNullValues:
 		raw, _ = json.Marshal(value) // it was JSON before
 	}
-	if charset := charsetOf(declared); charset != nil && c.likeCamunda {
+	if charset := charsetOf(declared); charset != nil {
 		if raw, err = charset.NewEncoder().Bytes(raw); err != nil {
 			return nil, "", errors.New("body has a character that the charset of its Content-Type lacks")
 		}

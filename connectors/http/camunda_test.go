@@ -122,7 +122,7 @@ func (r recording) replay(t *testing.T) string {
 		return true
 	}
 	headers, _ := json.Marshal(r.Task)
-	end := call(t, http.Options{LikeCamunda: true}, strings.ReplaceAll(string(r.Input), "$MOCK", s.URL), string(headers))
+	end := call(t, http.Options{}, strings.ReplaceAll(string(r.Input), "$MOCK", s.URL), string(headers))
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return summary(requests, end)
@@ -215,18 +215,17 @@ func TestHeadersKeepTheirNamesOverTLS(t *testing.T) {
 	defer s.Close()
 	roots := x509.NewCertPool()
 	roots.AddCert(s.Certificate())
-	o := http.Options{LikeCamunda: true, TLS: map[string]*tls.Config{"127.0.0.1": {RootCAs: roots}}}
+	o := http.Options{TLS: map[string]*tls.Config{"127.0.0.1": {RootCAs: roots}}}
 	if end := call(t, o, `{"url":"`+s.URL+`"}`, `{"resultExpression":"={tag: headers.ETag}"}`); end.Variables != `{"tag":"1"}` {
 		t.Errorf("%+v", end)
 	}
-	end := call(t, http.Options{LikeCamunda: true}, `{"url":"`+s.URL+`"}`)
+	end := call(t, http.Options{}, `{"url":"`+s.URL+`"}`)
 	if end.State != "waiting" || !strings.Contains(end.Message, "certificate") {
 		t.Errorf("a certificate of an unknown authority: %+v", end)
 	}
 }
 
-// These faults are corrected without the setting, and the rest stays as released.
-func TestTheDefaultSendsFormsAndReadsLatin1(t *testing.T) {
+func TestAFormIsSentAndLatin1IsRead(t *testing.T) {
 	s := newService(t)
 	s.answer = func(w nethttp.ResponseWriter, _ *nethttp.Request) bool {
 		w.Header().Set("Content-Type", "application/json")
@@ -235,10 +234,10 @@ func TestTheDefaultSendsFormsAndReadsLatin1(t *testing.T) {
 		return true
 	}
 	end := call(t, http.Options{}, `{"method":"PUT","url":"`+s.URL+`/a?q=x y",`+
-		`"headers":{"Content-Type":"application/x-www-form-urlencoded"},"body":{"word":"{{secrets.TOKEN}}"}}`)
-	var out http.Response
-	if err := json.Unmarshal([]byte(end.Variables), &out); err != nil || out.Headers["Set-Cookie"] != "a=1" {
-		t.Fatalf("%+v: %v", end, err)
+		`"headers":{"Content-Type":"application/x-www-form-urlencoded"},"body":{"word":"{{secrets.TOKEN}}"}}`, asResult)
+	out := resultOf(t, end)
+	if cookies := fmt.Sprint(out.Headers["Set-Cookie"]); cookies != "[a=1 b=2]" {
+		t.Errorf("the cookies are %s", cookies)
 	}
 	if string(out.Body) != "{\"town\":\"Thi\uFFFDs\"}" || s.seen[0] != "PUT /a?q=x%20y" || s.bodies[0] != "word=s3cret-canary" {
 		t.Errorf("the task has %s, and the service got %q %q", out.Body, s.seen, s.bodies)

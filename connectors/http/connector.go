@@ -27,19 +27,14 @@ const (
 
 // Options say how requests leave.
 type Options struct {
-	// Hosts are the only hosts that are called, *.example.com for all below; empty is every host that a model names.
+	// Hosts are the only hosts that are called, also for tokens; *.example.com for all below. Empty is every host that a model names.
 	Hosts []string
-	// CheckTokenHosts applies Hosts to OAuth token endpoints too.
-	CheckTokenHosts bool
 	// TLS is how hosts are connected to that want a certificate (mTLS), or whose own is of no public authority, by host name.
 	TLS map[string]*tls.Config
 	// Limits are those of each host for each institution; the zero value is none.
 	Limits limit.Limits
 	// Transport is what requests go out by in the end; nil is one of the connector's own. TLS needs that one.
 	Transport nethttp.RoundTripper
-	// LikeCamunda follows Camunda's connector runtime 8.8 where the default differs from it. For example, a task then sets only the
-	// variables that it maps. See docs/reference/rest-task.md.
-	LikeCamunda bool
 }
 
 // Handlers serve both job types.
@@ -53,13 +48,10 @@ func Handlers(o Options) []sdk.Handler {
 			"Idempotent requests are retried; a 4xx to a retry is final only if the status request finds nothing.",
 		Errors: []sdk.ErrorCode{{Code: "400 to 499", Meaning: "the service rejected the request"}, {Code: CodeForbidden, Meaning: "the host is not allowed"}},
 	})
-	options := []sdk.HandlerOption{about}
-	if o.LikeCamunda {
-		options = append(options, sdk.MappedOnly())
-	}
 	var handlers []sdk.Handler
 	for _, jobType := range []string{JobType, JobTypeCamunda} {
-		handlers = append(handlers, sdk.HandleResolving(jobType, c.resolve, sdk.Resolving[Request, output]{Do: c.do}, options...))
+		// An unmapped response would become the variables body and headers, which are the inputs of the next REST task.
+		handlers = append(handlers, sdk.HandleResolving(jobType, c.resolve, sdk.Resolving[Request, output]{Do: c.do}, about, sdk.MappedOnly()))
 	}
 	return handlers
 }
@@ -69,8 +61,6 @@ type caller struct {
 	hosts  []string
 	client *nethttp.Client
 	tokens *tokens
-
-	likeCamunda, checkTokenHosts bool
 }
 
 func newCaller(o Options) *caller {
@@ -83,10 +73,7 @@ func newCaller(o Options) *caller {
 		// What a redirect leads to is not what the model named, and its secrets are not for it.
 		CheckRedirect: func(*nethttp.Request, []*nethttp.Request) error { return nethttp.ErrUseLastResponse },
 	}
-	return &caller{
-		hosts: o.Hosts, client: client, tokens: newTokens(client, o.LikeCamunda),
-		likeCamunda: o.LikeCamunda, checkTokenHosts: o.CheckTokenHosts,
-	}
+	return &caller{hosts: o.Hosts, client: client, tokens: newTokens(client)}
 }
 
 // transport is one that connects to each host as it wants it.
@@ -97,14 +84,10 @@ func transport(o Options) nethttp.RoundTripper {
 	for host, how := range o.TLS {
 		own := plain.Clone()
 		own.TLSClientConfig = how
-		if o.LikeCamunda {
-			copyHeads(own)
-		}
+		copyHeads(own)
 		byHost.hosts[strings.ToLower(host)] = own
 	}
-	if o.LikeCamunda {
-		copyHeads(plain)
-	}
+	copyHeads(plain)
 	return byHost
 }
 

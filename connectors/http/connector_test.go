@@ -101,15 +101,32 @@ func call(t *testing.T, o http.Options, variables string, headers ...string) sdk
 	}), "completed", "error", "incident", "waiting")
 }
 
+// asResult are the headers of a task that keeps its whole response.
+const asResult = `{"resultVariable":"result"}`
+
+type result struct {
+	Status  int
+	Headers map[string]any
+	Body    json.RawMessage
+}
+
+func resultOf(t *testing.T, end sdktest.End) result {
+	t.Helper()
+	var variables struct{ Result result }
+	if err := json.Unmarshal([]byte(end.Variables), &variables); err != nil || end.State != "completed" {
+		t.Fatalf("%+v: %v", end, err)
+	}
+	return variables.Result
+}
+
 func TestAnAnswerBecomesVariables(t *testing.T) {
 	s := newService(t)
 	end := call(t, http.Options{}, `{"method":"POST","url":"`+s.URL+`/things?a=1","queryParameters":{"b":"2 3"},"headers":{"X-Own":"x"},`+
-		`"authentication":{"type":"bearer","token":"{{secrets.TOKEN}}"},"body":{"amount":"10.50"}}`)
-	var out http.Response
-	if err := json.Unmarshal([]byte(end.Variables), &out); err != nil || end.State != "completed" || out.Status != 200 || string(out.Body) != `{"id":7}` {
-		t.Fatalf("%+v %v", end, err)
+		`"authentication":{"type":"bearer","token":"{{secrets.TOKEN}}"},"body":{"amount":"10.50"}}`, asResult)
+	if out := resultOf(t, end); out.Status != 200 || string(out.Body) != `{"id":7}` {
+		t.Fatalf("%+v", end)
 	}
-	if got := s.requests(); len(got) != 1 || got[0] != "POST /things?a=1&b=2+3" || s.bodies[0] != `{"amount":"10.50"}` {
+	if got := s.requests(); len(got) != 1 || got[0] != "POST /things?a=1&b=2%203" || s.bodies[0] != `{"amount":"10.50"}` {
 		t.Errorf("the service got %v %v", got, s.bodies)
 	}
 	if h := s.header; h.Get("Authorization") != "Bearer s3cret-canary" || h.Get("Idempotency-Key") != "1-2" || h.Get("X-Own") != "x" || h.Get("Content-Type") != "application/json" {
@@ -141,7 +158,9 @@ func TestRefusalsAreErrors(t *testing.T) {
 		fmt.Fprint(w, "no")
 		return true
 	}
-	if end := call(t, http.Options{}, `{"method":"POST","url":"`+s.URL+`"}`); end.State != "error" || end.Code != "422" || !strings.Contains(end.Variables, `"body":"no"`) {
+	const keepBody = `{"errorExpression":"=bpmnError(error.code, error.message, {body: error.variables.body})"}`
+	end := call(t, http.Options{}, `{"method":"POST","url":"`+s.URL+`"}`, keepBody)
+	if end.State != "error" || end.Code != "422" || !strings.Contains(end.Variables, `"body":"no"`) {
 		t.Errorf("%+v", end)
 	}
 	if end := call(t, http.Options{}, `{"method":"BREW","url":"`+s.URL+`"}`); end.State != "error" || end.Code != sdk.CodeInvalidInput || !strings.Contains(end.Message, "/method") {
@@ -265,10 +284,12 @@ func TestLimitsAreThoseOfAnInstitution(t *testing.T) {
 func TestATokenEndpointMustBeAtAListedHost(t *testing.T) {
 	s := newService(t)
 	input := `{"url":"` + s.URL + `","authentication":{"type":"oauth-client-credentials-flow","clientId":"a","clientSecret":"b",` +
-		`"oauthTokenEndpoint":"` + strings.Replace(s.URL, "127.0.0.1", "localhost", 1) + `"}}`
-	end := call(t, http.Options{Hosts: []string{"127.0.0.1"}, CheckTokenHosts: true}, input)
-	if end.Code != http.CodeForbidden || len(s.requests()) != 0 {
-		t.Errorf("the job ended with %+v after %d requests", end, len(s.requests()))
+		`"oauthTokenEndpoint":"` + strings.Replace(s.URL, "127.0.0.1", "localhost", 1) + `"}`
+	for _, more := range []string{`}`, `,"method":"POST","statusRequest":{"url":"` + s.URL + `"}}`} {
+		end := call(t, http.Options{Hosts: []string{"127.0.0.1"}}, input+more)
+		if end.Code != http.CodeForbidden || len(s.requests()) != 0 {
+			t.Errorf("%s: the job ended with %+v after %d requests", more, end, len(s.requests()))
+		}
 	}
 }
 
@@ -279,7 +300,7 @@ func TestAResponseInUTF16IsReadByItsMark(t *testing.T) {
 		_, _ = io.WriteString(w, "\xff\xfe[\x001\x00]\x00")
 		return true
 	}
-	if end := call(t, http.Options{}, `{"url":"`+s.URL+`"}`); !strings.Contains(end.Variables, `"body":[1]`) {
+	if end := call(t, http.Options{}, `{"url":"`+s.URL+`"}`, asResult); string(resultOf(t, end).Body) != `[1]` {
 		t.Errorf("the job ended with %+v", end)
 	}
 }

@@ -30,7 +30,7 @@ const (
 // do sends a request of which none is in doubt, once.
 func (c *caller) do(ctx context.Context, job sdk.Job[Request]) sdk.MaybeUnknown[output] {
 	in := job.Variables
-	if in.asksFirst() {
+	if in.asksFirst() && c.mayAskForToken(in.Authentication) { // otherwise prepare rejects the task
 		if known := c.askFirst(ctx, job); known != nil {
 			return known
 		}
@@ -73,19 +73,19 @@ func announce(ctx context.Context, job sdk.Job[Request]) error {
 
 // callContext is that of one call for a job.
 func (c *caller) callContext(ctx context.Context, job sdk.Job[Request]) (context.Context, context.CancelFunc) {
-	return context.WithTimeout(limit.ForTenant(ctx, job.Institution), c.timeout(job.Variables))
+	return context.WithTimeout(limit.ForTenant(ctx, job.Institution), timeout(job.Variables))
 }
 
 // prepare makes the request ready to leave, or says why it cannot.
 func (c *caller) prepare(ctx context.Context, in Request, key string) (r *nethttp.Request, unsent sdk.Outcome[output]) {
-	r, err := c.build(ctx, in, key)
+	r, err := build(ctx, in, key)
 	if err != nil {
 		return nil, sdk.Fatal[output](err)
 	}
 	if !c.allowed(r.URL.Hostname()) {
 		return nil, sdk.Rejected[output](CodeForbidden, "the host "+r.URL.Hostname()+" is not among those that may be called")
 	}
-	if c.checkTokenHosts && !c.mayAskForToken(in.Authentication) {
+	if !c.mayAskForToken(in.Authentication) {
 		return nil, sdk.Rejected[output](CodeForbidden, "the host of the token endpoint is not among those that may be called")
 	}
 	if err := c.authenticate(ctx, r, in.Authentication); err != nil {
@@ -96,53 +96,42 @@ func (c *caller) prepare(ctx context.Context, in Request, key string) (r *nethtt
 }
 
 // timeout is how long a whole call may take.
-func (c *caller) timeout(in Request) time.Duration {
-	seconds := in.TimeoutSeconds
-	if c.likeCamunda {
-		seconds = cmp.Or(seconds, max(in.ConnectionTimeoutSeconds, 0))
-	}
+func timeout(in Request) time.Duration {
+	seconds := cmp.Or(in.TimeoutSeconds, max(in.ConnectionTimeoutSeconds, 0))
 	return cmp.Or(time.Duration(min(seconds, int(maxTimeout.Seconds())))*time.Second, defaultTimeout)
 }
 
 // build makes the request.
-func (c *caller) build(ctx context.Context, in Request, key string) (*nethttp.Request, error) {
+func build(ctx context.Context, in Request, key string) (*nethttp.Request, error) {
 	if in.StoreResponse {
 		return nil, errors.New("storeResponse is not implemented, because payhub has no document store")
 	}
-	if c.likeCamunda && in.Authentication.Type == "bearer" && in.Authentication.Token == "" {
+	if in.Authentication.Type == "bearer" && in.Authentication.Token == "" {
 		return nil, errors.New("authentication.token is empty or null")
 	}
-	header, err := c.header(in, key)
+	header, err := headerOf(in, key)
 	if err != nil {
 		return nil, err
 	}
-	body, contentType, err := c.content(in, header.Get("Content-Type"))
+	body, contentType, err := content(in, header.Get("Content-Type"))
 	if err != nil {
 		return nil, err
 	}
 	if contentType != "" {
 		header.Set("Content-Type", contentType)
 	}
-	if c.likeCamunda {
-		ctx = withHead(ctx)
-	}
-	r, err := nethttp.NewRequestWithContext(ctx, in.method(), escapeAddress(in.URL), bytes.NewReader(body))
+	r, err := nethttp.NewRequestWithContext(withHead(ctx), in.method(), escapeAddress(in.URL), bytes.NewReader(body))
 	if err != nil {
 		return nil, errors.New("url is not an address that can be called")
 	}
-	c.addParameters(r.URL, in.QueryParameters)
-	if r.Header = header; c.likeCamunda {
-		r.Host = cmp.Or(header.Get("Host"), r.Host)
-	}
+	addParameters(r.URL, in.QueryParameters)
+	r.Header, r.Host = header, cmp.Or(header.Get("Host"), r.Host)
 	return r, nil
 }
 
-// header returns a request's headers. It rejects an invalid one here, where it is still certain that nothing was sent.
-func (c *caller) header(in Request, key string) (nethttp.Header, error) {
+// headerOf returns a request's headers. It rejects an invalid one here, where it is still certain that nothing was sent.
+func headerOf(in Request, key string) (nethttp.Header, error) {
 	header := nethttp.Header{}
-	if !c.likeCamunda {
-		header.Set("Accept", "application/json, */*;q=0.5")
-	}
 	if in.changes() {
 		header.Set(cmp.Or(in.IdempotencyHeader, "Idempotency-Key"), key)
 	}
@@ -184,7 +173,7 @@ func withoutAddress(err error) error {
 
 // judge makes an outcome of an answer.
 func (c *caller) judge(in Request, r *nethttp.Request, response *nethttp.Response) sdk.MaybeUnknown[output] {
-	out, err := c.read(response)
+	out, err := read(response)
 	status := response.StatusCode
 	code, details := strconv.Itoa(status), map[string]output{"response": out}
 	failure := func(cause error) error { return &sdk.Failure{Code: code, Details: details, Cause: cause} }
@@ -202,9 +191,9 @@ func (c *caller) judge(in Request, r *nethttp.Request, response *nethttp.Respons
 	case status >= 500 || status == nethttp.StatusRequestTimeout || status == nethttp.StatusTooEarly:
 		return notAnswered(in, failure(fmt.Errorf("the service responded %d", status)))
 	}
-	rejection := sdk.Rejection{Code: code, Message: "the service responded " + response.Status, Variables: out, Details: details}
-	if c.likeCamunda { // a caught error would overwrite the process's status, headers and body
-		rejection.Variables, rejection.Details = nil, object{"response": out, "status": out.Status, "headers": out.Headers, "body": out.Body}
-	}
-	return sdk.RejectedWith[output](rejection)
+	// It has no variables, because a caught error would overwrite the process's status, headers and body.
+	return sdk.RejectedWith[output](sdk.Rejection{
+		Code: code, Message: "the service responded " + response.Status,
+		Details: object{"response": out, "status": out.Status, "headers": out.Headers, "body": out.Body},
+	})
 }

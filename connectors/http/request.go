@@ -15,8 +15,7 @@ type Request struct {
 	Body            json.RawMessage   `json:"body" label:"Body" secret:"true" doc:"JSON, a form, or a string to send as it is."`
 	Authentication  Authentication    `json:"authentication" label:"Authentication" doc:"Credentials for the request."`
 
-	TimeoutSeconds int `json:"readTimeoutInSeconds" label:"Time-out (s)" min:"0" max:"300" default:"20" doc:"For the whole call."`
-	// ConnectionTimeoutSeconds counts only with [Options.LikeCamunda].
+	TimeoutSeconds           int `json:"readTimeoutInSeconds" label:"Time-out (s)" min:"0" max:"300" default:"20" doc:"For the whole call."`
 	ConnectionTimeoutSeconds int `json:"connectionTimeoutInSeconds" label:"Connection time-out (s)" doc:"The default of the read timeout."`
 
 	IgnoreNullValues bool `json:"ignoreNullValues" label:"Ignore null values" doc:"Leaves null fields out of the body."`
@@ -34,14 +33,6 @@ type Request struct {
 type StatusRequest struct {
 	URL     string            `json:"url" label:"URL" required:"true" secret:"true" doc:"May have {{key}} for the idempotency key."`
 	Headers map[string]string `json:"headers" label:"Headers" secret:"true" scalars:"true"`
-}
-
-// Response is a task's result without [Options.LikeCamunda], for programs that decode it.
-type Response struct {
-	Status    int               `json:"status" doc:"The HTTP status."`
-	Headers   map[string]string `json:"headers" doc:"Response headers, with canonical names and the first value of each."`
-	Body      json.RawMessage   `json:"body" doc:"JSON, a string for other content, or null."`
-	Truncated bool              `json:"truncated,omitempty" doc:"The body was longer than 1 MiB and is left out."`
 }
 
 func (r Request) method() string {

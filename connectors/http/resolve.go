@@ -101,9 +101,12 @@ func (c *caller) ask(ctx context.Context, job sdk.Job[Request]) sdk.MaybeUnknown
 	ctx, cancel := c.callContext(ctx, job)
 	defer cancel()
 	question := Request{URL: strings.ReplaceAll(in.StatusRequest.URL, "{{key}}", url.QueryEscape(job.IdempotencyKey)), Headers: in.StatusRequest.Headers}
-	r, err := c.build(ctx, question, "")
+	r, err := build(ctx, question, "")
 	if err != nil || !c.allowed(r.URL.Hostname()) {
 		return sdk.Fatal[output](errors.New("statusRequest.url is not an address that may be called; check the request's outcome at the service"))
+	}
+	if !c.mayAskForToken(in.Authentication) {
+		return sdk.Fatal[output](errors.New("the token endpoint may not be called; check the request's outcome at the service"))
 	}
 	if err := c.authenticate(ctx, r, in.Authentication); err != nil {
 		return stillOpen(err)
@@ -113,7 +116,7 @@ func (c *caller) ask(ctx context.Context, job sdk.Job[Request]) sdk.MaybeUnknown
 		return stillOpen(err)
 	}
 	defer response.Body.Close()
-	out, err := c.read(response)
+	out, err := read(response)
 	switch {
 	case err != nil:
 		return sdk.Unknown[output](err)

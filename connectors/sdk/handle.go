@@ -115,6 +115,9 @@ func (h Handler) fetch() []string {
 // Resolves says whether the handler was made with a resolver: only then it can answer Unknown.
 func (h Handler) Resolves() bool { return h.resolves }
 
+// IsMappedOnly reports whether the handler has the option [MappedOnly].
+func (h Handler) IsMappedOnly() bool { return h.settings.mappedOnly }
+
 // Handle serves jobs of a type with a function that always knows its outcome (reads, and work without side effects).
 func Handle[In, Out any](jobType string, do func(context.Context, Job[In]) Outcome[Out], options ...HandlerOption) Handler {
 	return HandleWith(jobType, Handling[In, Out]{Do: do}, options...)

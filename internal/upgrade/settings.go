@@ -2,6 +2,7 @@ package upgrade
 
 import (
 	"fmt"
+	"strconv"
 )
 
 // RetiredSetting is a key that an earlier release had. A file, a variable or stored settings may still give it the value that is now
@@ -24,6 +25,8 @@ var RetiredSettings = []RetiredSetting{
 			"flows: {payment-transfer: mojaloop-transfer, incoming-transfer: mojaloop-incoming-transfer}",
 	},
 	{"hub.secretReferences", "strict", "config apply accepts {{secrets.NAME}} only in secrets, user names and URLs. Remove the key"},
+	{"connectors.http.likeCamunda", "true", "a REST task works as in Camunda, and sets only the variables that it maps. " + retest},
+	{"connectors.http.checkTokenHosts", "true", "connectors.http.hosts applies to OAuth token endpoints too. List them, and remove the key"},
 }
 
 // RetiredTenantSettings are those of an entry of hub.tenants. A key leads through lists, so rails.X is in each rail.
@@ -44,7 +47,11 @@ const (
 
 // Check returns nil for the value that remains, and otherwise what has changed.
 func (r RetiredSetting) Check(value any) error {
-	if value == nil || value == "" || fmt.Sprint(value) == r.Value {
+	text := fmt.Sprint(value)
+	if isOn, err := strconv.ParseBool(text); err == nil { // A switch also accepted 1 and TRUE.
+		text = strconv.FormatBool(isOn)
+	}
+	if value == nil || text == "" || text == r.Value {
 		return nil
 	}
 	return fmt.Errorf("%s is gone, and %s", r.Key, r.Otherwise)

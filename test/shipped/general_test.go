@@ -17,6 +17,7 @@ func general() []connector {
 	const bank = `{"method":"POST","url":"https://bank.test/payments","authentication":{"type":"bearer","token":"{{secrets.BANK}}"},"readTimeoutInSeconds":1`
 	calls := sdktest.Subject{
 		JobType: rest.JobType, Variables: bank + `,"idempotent":true,"statusRequest":{"url":"https://bank.test/payments/{{key}}"}}`, Secret: "BANK",
+		Headers: map[string]string{sdk.HeaderResultVariable: "result"},
 		Repeats: true, // the kit's target deduplicates by key, and its cases expect a lost request to be sent again
 		Start: start(rest.JobType, func(s sdktest.Setup) []sdk.Handler {
 			return rest.Handlers(rest.Options{Transport: toTarget(s.Target)})

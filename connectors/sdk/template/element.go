@@ -227,7 +227,12 @@ func Page(h sdk.Handler) []byte {
 	table(&b, h.Input(), true)
 	b.WriteString("## Output\n\n")
 	table(&b, h.Output(), false)
-	b.WriteString("These become process variables unless `resultVariable` or `resultExpression` is set.\n\n## Errors\n\n| Code | Meaning |\n|---|---|\n")
+	if h.IsMappedOnly() {
+		b.WriteString("The task sets only the variables that `resultVariable` or `resultExpression` makes of these.")
+	} else {
+		b.WriteString("These become process variables unless `resultVariable` or `resultExpression` is set.")
+	}
+	b.WriteString("\n\n## Errors\n\n| Code | Meaning |\n|---|---|\n")
 	fmt.Fprintf(&b, "| `%s` | validation failed; the variable `invalidInput` names the field |\n", sdk.CodeInvalidInput)
 	for _, e := range d.Errors {
 		fmt.Fprintf(&b, "| `%s` | %s |\n", e.Code, cell(e.Meaning))

@@ -224,13 +224,9 @@ type Connectors struct {
 type REST struct {
 	// Hosts are the only ones; empty is every host.
 	Hosts []string `koanf:"hosts"`
-	// CheckTokenHosts applies Hosts to OAuth token endpoints too.
-	CheckTokenHosts bool `koanf:"checkTokenHosts"`
 	// Certificates are for hosts that want one, or whose own is of no public authority.
 	Certificates []HostCertificates `koanf:"certificates"`
 	Limits       Limits             `koanf:"limits"`
-	// LikeCamunda follows Camunda's connector runtime where released versions differ from it.
-	LikeCamunda bool `koanf:"likeCamunda"`
 }
 
 // HostCertificates are the files for TLS with one host (PEM): Cert and Key are shown to it, CA verifies its own. Empty is none, and the system's.

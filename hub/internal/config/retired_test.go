@@ -25,6 +25,22 @@ func TestARetiredKeyLoadsOnlyWithTheValueThatRemains(t *testing.T) {
 	}
 }
 
+func TestARetiredSwitchLoadsOnlyIfItIsOn(t *testing.T) {
+	for value, loads := range map[string]bool{"true": true, "TRUE": true, "1": true, "false": false} {
+		for key, variable := range map[string]string{"likeCamunda": "LIKE_CAMUNDA", "checkTokenHosts": "CHECK_TOKEN_HOSTS"} {
+			file := filepath.Join(t.TempDir(), "payhub.yaml")
+			if err := os.WriteFile(file, []byte("connectors:\n  http:\n    "+key+": "+value+"\n"), 0o600); err != nil {
+				t.Fatal(err)
+			}
+			for _, sources := range []Sources{{File: file}, {Environ: []string{"PAYHUB_CONNECTORS_HTTP_" + variable + "=" + value}}} {
+				if _, err := Load(sources); (err == nil) != loads || !loads && !strings.Contains(err.Error(), key+" is gone") {
+					t.Errorf("%s: %s in %+v: %v", key, value, sources, err)
+				}
+			}
+		}
+	}
+}
+
 func TestARetiredKeyOfATenant(t *testing.T) {
 	const (
 		remaining = `{id: a, Checks: {strict: true, knownPayers: "true"}, duplicateBatches: hold, ` +

@@ -118,8 +118,6 @@ var settings = []Setting{
 	{"connectors.secrets", "folder with one file per {{secrets.NAME}}; empty uses the variables PAYHUB_SECRET_NAME", text, ""},
 	{"connectors.http.hosts", "host names that models may call, with *.example.com for subdomains; empty allows all", texts, []string{}},
 	{"connectors.http.certificates", "client certificates and private CAs per host: a list of {host, cert, key, ca}", objects, []any{}},
-	{"connectors.http.checkTokenHosts", "the OAuth token endpoints of models must be among these hosts too", boolean, false},
-	{"connectors.http.likeCamunda", "REST tasks send requests and set variables as Camunda's connector runtime does", boolean, false},
 	{"connectors.http.limits.perSecond", "rate limit per tenant and host, in requests per second; 0 is off", number, 0},
 	{"connectors.http.limits.concurrent", "bulkhead: concurrent requests per tenant and host; 0 is off", number, 0},
 	{"connectors.http.limits.failures", "circuit breaker: consecutive failures that pause a tenant's requests to a host for 10 s; 0 is off", number, 0},

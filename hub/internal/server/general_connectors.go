@@ -35,8 +35,7 @@ func notifyOptions(c config.Connectors) notify.Options {
 
 // restOptions converts connectors.http.
 func restOptions(n *node, c config.REST) (http.Options, error) {
-	o := http.Options{Hosts: c.Hosts, TLS: map[string]*tls.Config{}, Limits: limits(c.Limits), LikeCamunda: c.LikeCamunda}
-	o.CheckTokenHosts = c.CheckTokenHosts
+	o := http.Options{Hosts: c.Hosts, TLS: map[string]*tls.Config{}, Limits: limits(c.Limits)}
 	for _, h := range c.Certificates {
 		var err error
 		if o.TLS[h.Host], err = clientTLS(n, "host "+h.Host, h.Host, config.Certificates{Cert: h.Cert, Key: h.Key, CA: h.CA}); err != nil {

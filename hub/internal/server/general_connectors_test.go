@@ -50,7 +50,9 @@ func TestModelsCallHostsThatWantACertificate(t *testing.T) {
 			}
 			gateway, client := sdktest.NewGateway(t)
 			defer sdktest.Run(t, client, http.Handlers(o)...)()
-			end := gateway.Await(t, gateway.Add(&gatewaypb.ActivatedJob{Type: http.JobType, Retries: 3, Variables: `{"url":"` + s.URL + `"}`}), "completed", "waiting", "error", "incident")
+			end := gateway.Await(t, gateway.Add(&gatewaypb.ActivatedJob{
+				Type: http.JobType, Retries: 3, Variables: `{"url":"` + s.URL + `"}`, CustomHeaders: `{"resultVariable":"result"}`,
+			}), "completed", "waiting", "error", "incident")
 			if end.State != c.state || !strings.Contains(end.Variables, c.body) {
 				t.Errorf("%+v, want it %s with %s", end, c.state, c.body)
 			}

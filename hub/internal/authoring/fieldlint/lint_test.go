@@ -104,6 +104,11 @@ func TestTheInputsAndHeadersOfATask(t *testing.T) {
 	}
 }
 
+func TestAnUnmappedResponseSetsNoVariable(t *testing.T) {
+	p := process(t, rest, "payment.tenantId = body.listed")
+	check(t, "a hook that reads body", fieldlint.Warnings(p, false), "does not set it")
+}
+
 func TestOnlyATenantsOwnHookIsRejected(t *testing.T) {
 	p := process(t, "", `payment.state = "COMMITTED"`)
 	for _, c := range []struct {

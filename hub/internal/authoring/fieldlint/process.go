@@ -1,7 +1,6 @@
 package fieldlint
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -72,9 +71,6 @@ func resultsOf(e *bpmn.Element) (names []string, complete bool) {
 	variable, text := header(e, sdk.HeaderResultVariable), header(e, sdk.HeaderResultExpression)
 	if variable != "" {
 		names = append(names, variable)
-	}
-	if cmp.Or(variable, text) == "" { // without connectors.http.likeCamunda
-		return slices.Collect(maps.Keys(ofResponse())), true
 	}
 	program, err := sdk.CompileHeader(sdk.HeaderResultExpression, text)
 	if program == nil {

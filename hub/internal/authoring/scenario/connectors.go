@@ -42,10 +42,10 @@ func (r *run) restOptions(w *work) (o rest.Options, forbidden bool) {
 	if r.settings == nil {
 		return o, false
 	}
-	settings, in := r.settings.Connectors.HTTP, restInputOf(w)
-	o = rest.Options{Hosts: settings.Hosts, CheckTokenHosts: settings.CheckTokenHosts, LikeCamunda: settings.LikeCamunda}
+	in := restInputOf(w)
+	o.Hosts = r.settings.Connectors.HTTP.Hosts
 	forbidden = r.forbids(o, w, in.URL)
-	if o.CheckTokenHosts && in.Authentication.Type == "oauth-client-credentials-flow" {
+	if in.Authentication.Type == "oauth-client-credentials-flow" {
 		forbidden = r.forbids(o, w, in.Authentication.OAuthTokenEndpoint) || forbidden
 	}
 	if !forbidden {
@@ -99,7 +99,7 @@ func (r *run) performAsConnector(ctx context.Context, w *work, mock response) er
 		}
 		in = restInputOf(w)
 		options, _ := r.restOptions(w)
-		service = &mockService{in: in, response: response, keepsSpelling: options.LikeCamunda}
+		service = &mockService{in: in, response: response}
 		options.Transport = service
 		handlers := rest.Handlers(options)
 		handler = handlers[slices.IndexFunc(handlers, func(h sdk.Handler) bool { return h.Type() == w.jobType })]
@@ -137,11 +137,10 @@ func (r *run) performAsConnector(ctx context.Context, w *work, mock response) er
 
 // mockService is everything that one delivery of a REST task calls.
 type mockService struct {
-	in            restInput
-	response      object
-	keepsSpelling bool // of header names
-	issuedToken   bool
-	received      string // the request of the task itself
+	in          restInput
+	response    object
+	issuedToken bool
+	received    string // the request of the task itself
 }
 
 // RoundTrip implements http.RoundTripper.
@@ -171,9 +170,6 @@ func (m *mockService) RoundTrip(request *http.Request) (*http.Response, error) {
 	headers, _ := response["headers"].(map[string]any)
 	for name, value := range headers {
 		out.Header.Del(name)
-		if !m.keepsSpelling {
-			name = http.CanonicalHeaderKey(name)
-		}
 		values, isList := value.([]any)
 		if !isList {
 			values = []any{value}

@@ -58,8 +58,7 @@ func TestAResponseRunsTheRESTConnector(t *testing.T) {
 func TestACaseObeysTheSettingsOfTheRESTConnector(t *testing.T) {
 	for _, c := range []struct{ http, mock, state, want string }{
 		{"{hosts: [other.example]}", "{complete: {}}", "ABORTED", "connectors.http.hosts does not list lists.example"},
-		{"{hosts: ['*.example']}", notListed, "COMMITTED", "null at call: No context entry found with key 'ETag'"},
-		{"{likeCamunda: true, limits: {perSecond: 1}}", notListed, "COMMITTED", "a case does not obey connectors.http.limits"},
+		{"{hosts: ['*.example'], limits: {perSecond: 1}}", notListed, "COMMITTED", "a case does not obey connectors.http.limits"},
 	} {
 		settings := filepath.Join(t.TempDir(), "payhub.yaml")
 		text := "hub: {tenants: [{id: greenbank}, {id: bluebank}]}\nconnectors: {http: " + c.http + "}"

@@ -14,7 +14,7 @@ import (
 
 // obeyedSettings change a case as they change a hub.
 var obeyedSettings = []string{
-	"hub.tenants", "connectors.http.hosts", "connectors.http.checkTokenHosts", "connectors.http.likeCamunda",
+	"hub.tenants", "connectors.http.hosts",
 	"tenant.id", "tenant.scheme", "tenant.flows", "tenant.hooks", "tenant.fees", "tenant.checks", "tenant.suspenseAccounts",
 	"tenant.escrowAccounts", "tenant.loanCentsAccounts", "tenant.defaultPayee", "tenant.latePolicy", "tenant.partialRefunds",
 	"tenant.times", "tenant.accountSystems", "tenant.routes", "tenant.payerLimits", "tenant.accountAttributes",

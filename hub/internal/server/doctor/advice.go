@@ -25,10 +25,6 @@ func Advise(c *config.Config) (advice []Advice) {
 	security, hasBackups := c.Gateway.Security, c.HasRole("engine") && c.Backup.Store != ""
 	add(security.Mode != "none" && security.PaymentStarts != "hub", "gateway.security.paymentStarts",
 		"Any worker can start a process that pays.")
-	add(c.HasRole("connectors") && !c.Connectors.HTTP.LikeCamunda, "connectors.http.likeCamunda",
-		"REST tasks send requests and set variables differently from Camunda's connector runtime.")
-	add(c.HasRole("connectors") && !c.Connectors.HTTP.CheckTokenHosts, "connectors.http.checkTokenHosts",
-		"A model may call an OAuth token endpoint that connectors.http.hosts does not list.")
 	add(hasBackups && !c.Backup.Incremental, "backup.incremental", "Each scheduled backup uploads the whole state.")
 	add(hasBackups && c.Backup.ThinAfter == 0, "backup.thinAfter", "Every backup is kept for the whole of backup.retention.")
 	add(c.HasRole("engine") && c.Engine.CommitDelay == 0, "engine.commitDelay", "Concurrent payments share fewer commits, and use more CPU.")
