@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	nethttp "net/http"
+	"strings"
 	"testing"
 
 	"github.com/payhub/payhub/connectors/http"
@@ -36,6 +37,40 @@ func TestAnErrorExpressionReadsTheResultAndTheResponse(t *testing.T) {
 		})
 		if end := call(t, http.Options{}, `{"url":"`+s.URL+`"}`, string(headers)); end.Code != "LISTED" {
 			t.Errorf("%d, %s: %+v, want the error LISTED", c.status, c.condition, end)
+		}
+	}
+}
+
+// The engine sets payhubStrict for the tasks of a hook.
+func TestAMissingFactCompletesNoStrictTask(t *testing.T) {
+	padded := func(size int) string { return `{"listed":true,"notes":"` + strings.Repeat("x", size) + `"}` }
+	const field, asJSON = "={listed: body.listed}", "application/json"
+	for name, c := range map[string]struct{ label, body, result, condition, want string }{
+		"not listed":           {asJSON, `{"listed":false}`, field, "listed = true", "completed"},
+		"labelled text/plain":  {"text/plain", `{"listed":true}`, field, "listed = true", "error"},
+		"over 1 MiB":           {asJSON, padded(2 << 20), field, "listed = true", "error"},
+		"over 16 MiB":          {asJSON, padded(16 << 20), field, "listed = true", "waiting"}, // until its retries are used up
+		"no JSON":              {"text/plain", `listed=true`, field, "listed = true", "incident"},
+		"empty":                {asJSON, ``, field, "listed = true", "incident"},
+		"renamed":              {asJSON, `{"isListed":true}`, field, "listed = true", "incident"},
+		"null":                 {asJSON, `{"listed":null}`, field, "listed = true", "incident"},
+		"an empty text":        {"text/plain", ``, "", `body = "LISTED"`, "incident"},
+		"an empty text, named": {"text/plain", ``, "={verdict: body}", `verdict = "LISTED"`, "incident"},
+		"an optional field":    {asJSON, `{}`, `={match: get value(body, "match")}`, "match != null", "completed"},
+	} {
+		s := newService(t)
+		s.answer = func(w nethttp.ResponseWriter, _ *nethttp.Request) bool {
+			w.Header().Set("Content-Type", c.label)
+			fmt.Fprint(w, c.body)
+			return true
+		}
+		headers, _ := json.Marshal(map[string]string{
+			"payhubStrict": "true", "resultExpression": c.result,
+			"errorExpression": `=if ` + c.condition + ` then bpmnError("LISTED", "on the list") else null`,
+		})
+		end := call(t, http.Options{}, `{"url":"`+s.URL+`"}`, string(headers))
+		if end.State != c.want || c.want == "error" && end.Code != "LISTED" {
+			t.Errorf("%s: %+v, want %s", name, end, c.want)
 		}
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"strings"
 	"sync"
@@ -106,7 +107,7 @@ func (m mapping) apply(v verdict, retries int32) verdict {
 	// After an error the result's names are missing by design, and the task does not complete anyway.
 	m.strict = m.strict && v.kind == kindDone
 	if m.errors != nil {
-		if changed, mapped := m.mapError(v, errorExpressionScope(v, result, retries), retries); mapped {
+		if changed, mapped := m.mapError(v, m.errorExpressionScope(v, result, retries), retries); mapped {
 			return changed
 		}
 	}
@@ -123,7 +124,7 @@ func (m mapping) mapResult(v verdict) verdict {
 		variables[m.variable] = json.RawMessage(orEmpty(v.variables))
 	}
 	if m.result != nil {
-		text, err := m.evaluate(m.result, answerScope(v.variables))
+		text, err := m.evaluate(m.result, m.answerScope(v.variables))
 		if err != nil {
 			return fatal(fmt.Errorf("header %s: %w", HeaderResultExpression, err))
 		}
@@ -210,22 +211,27 @@ func (s scope) Lookup(name string) (feel.Value, bool) {
 	return feel.Null, false
 }
 
-func answerScope(answer string) scope {
-	s := scope{names: map[string]feel.Value{"response": feel.FromValidJSON([]byte(orEmpty(answer)))}}
-	if err := json.Unmarshal([]byte(orEmpty(answer)), &s.fields); err != nil {
-		s.fields = nil // object wrote it: it cannot happen
-	}
-	return s
+func (m mapping) answerScope(answer string) scope {
+	return scope{names: map[string]feel.Value{"response": feel.FromValidJSON([]byte(orEmpty(answer)))}, fields: m.fieldsOf(answer)}
+}
+
+// fieldsOf returns the fields of an answer that an expression can read by name. A strict one fails at a null field, as it does at
+// response.body. Otherwise body = "LISTED" would be false for an empty response.
+func (m mapping) fieldsOf(answer string) map[string]json.RawMessage {
+	fields := mergeObjects(answer)
+	maps.DeleteFunc(fields, func(_ string, value json.RawMessage) bool { return m.strict && string(value) == "null" })
+	return fields
 }
 
 // errorExpressionScope is what an errorExpression reads: the error, or else the handler's output and the variables that the task
 // makes of it (result). Camunda's runtime offers only those variables, both by name and in response, so they hide the output's fields.
 // In response it is the other way round, so that response.body is always the body.
-func errorExpressionScope(v, result verdict, retries int32) scope {
+func (m mapping) errorExpressionScope(v, result verdict, retries int32) scope {
 	s := scope{names: map[string]feel.Value{}, fields: map[string]json.RawMessage{}}
 	if v.kind == kindDone {
 		s.names["response"] = feel.FromValidJSON(mergedJSON(result.variables, v.variables))
-		s.fields = mergeObjects(v.variables, result.variables)
+		s.fields = m.fieldsOf(v.variables)
+		maps.Copy(s.fields, mergeObjects(result.variables))
 	} else {
 		s.names["error"] = errorValue(v)
 	}

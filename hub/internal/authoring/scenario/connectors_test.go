@@ -126,6 +126,20 @@ func TestAMistakeInAStrictHookPaysNobody(t *testing.T) {
 	}
 }
 
+func TestAMissingFactStopsThePaymentOfABareTenant(t *testing.T) {
+	const cases = screened + `
+  - mocks: {call: {response: {headers: {Content-Type: text/plain}, body: '{"listed":true}'}}}
+    expect: {state: ABORTED, code: SCREENING_REJECTED}
+  - {mocks: {call: {response: {status: 200}}}, expect: {state: RECEIVED, incident: "not valid for its input"}}
+  - {mocks: {call: {response: {body: {isListed: true}}}}, expect: {state: RECEIVED, incident: "there is no field 'listed'"}}
+  - {mocks: {call: {response: {body: {listed: false}}}}, expect: {state: COMMITTED}}
+`
+	mustPass(t, runScreening(t, cases, ", tag: headers.ETag", "", "=if listed then", "=if listed = true then"))
+	// The process itself tests the fact.
+	mustPass(t, runScreening(t, cases, "listed: response.body.listed, tag: headers.ETag", "answer: response",
+		"=if listed then", "=if false then", `source="=true"`, `source="=not(answer.body.listed = true)"`))
+}
+
 func TestAStrictHookReadsOptionalFieldsAndOneSpelling(t *testing.T) {
 	condition := `payment.instruction.purpose = "SALA" or payment.accountAttributes.tier = "0" or ` +
 		`payment.payee.partyIdentifier = "27713803912"`
