@@ -16,6 +16,16 @@ func Accounts(ctx context.Context) []string {
 	return nil
 }
 
+// Reach is what the API keys of one client reach at a tenant. The zero value is that of a client without a valid key.
+type Reach struct {
+	// WholeTenant is true if a valid key is not limited to accounts.
+	WholeTenant bool
+	// Accounts are those that all valid, limited keys share. They are sorted.
+	Accounts []string
+	// Revoked is true if no key is valid, because the last one was revoked.
+	Revoked bool
+}
+
 func (a Assignment) validateAccounts() error {
 	switch {
 	case a.Accounts == nil:

@@ -65,3 +65,28 @@ func TestALimitedKeyGetsOnlyItsOwnEventsWhileItIsValid(t *testing.T) {
 		}
 	})
 }
+
+func TestARotationKeepsAKeysWebhookAndARevocationEndsIt(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		h := start(t, newProvider(t))
+		called := make(chan string, 10)
+		receiver := hubtest.NewServer(t, http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { called <- r.URL.Path }))
+		shop := h.client("shop", "--tenant", "greenbank")
+		h.want(http.StatusCreated, shop("POST /v1/webhooks", `{"url":"`+receiver.URL+`","types":["payment.committed"]}`))
+
+		h.run("administrator", "apikey", "rotate", "shop", "--overlap", "0s", "--file", h.keyFile())
+		time.Sleep(2 * time.Second)
+		h.want(http.StatusUnauthorized, shop("GET /v1/webhooks", ""))
+		h.pay("seen")
+		testkit.Receive(t, "a delivery after the rotation", called)
+
+		h.run("administrator", "apikey", "revoke", "shop", "--file", h.keyFile())
+		time.Sleep(2 * time.Second)
+		h.pay("unseen")
+		testkit.Contains(t, `"state":"disabled"`, func() string { return h.as("operator", "GET /api/v1/webhooks", "").body })
+		h.client("shop", "--tenant", "greenbank")
+		if time.Sleep(6 * time.Second); len(called) > 0 {
+			t.Error("the revoked key's webhook was called")
+		}
+	})
+}

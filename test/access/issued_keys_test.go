@@ -57,7 +57,7 @@ func TestStaffIssueListAndRevokeAKeyOnTheCommandLine(t *testing.T) {
 		h.run("operator", "apikey", "revoke", "shop", "--tenant", "greenbank", "--reason", "leaked")
 		time.Sleep(2 * time.Second)
 		h.want(http.StatusUnauthorized, shop("GET /v1/payments", ""))
-		testkit.Contains(t, `"state":"paused"`, func() string { return h.as("operator", "GET /api/v1/webhooks", "").body })
+		testkit.Contains(t, `"state":"disabled"`, func() string { return h.as("operator", "GET /api/v1/webhooks", "").body })
 		h.wantExported(audit, "revoke-key")
 		if strings.Contains(approved+h.log.String(), key) {
 			t.Error("the approver or the log has the secret")

@@ -92,8 +92,11 @@ func TestRevokingAKeyShowsAndStopsWhatItLeavesBehind(t *testing.T) {
 		paid, foreign := create(shop, "payments", orderToBlue("1")), create(other, "payments", with(orderToBlue("6"), later))
 		time.Sleep(2 * time.Second)
 
+		if out := h.run("viewer", "apikey", "leftovers", "shop", "--tenant", "greenbank"); !strings.Contains(out, webhook) {
+			t.Errorf("before the revocation, the key leaves behind\n%s", out)
+		}
 		out := h.run("administrator", "apikey", "revoke", "shop", "--file", h.keyFile())
-		for _, want := range append([]string{webhook, batch, "payhub apikey stop shop --tenant greenbank"}, payments...) {
+		for _, want := range append([]string{batch, "payhub apikey stop shop --tenant greenbank"}, payments...) {
 			if !strings.Contains(out, want) || strings.Contains(out, paid) || strings.Contains(out, foreign) {
 				t.Fatalf("for %s, the revocation prints\n%s", want, out)
 			}

@@ -8,6 +8,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/clients/v1/rest"
 	"github.com/payhub/payhub/hub/internal/clients/webhook"
 	"github.com/payhub/payhub/hub/internal/records/restored"
+	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/auth/guard"
 	"github.com/payhub/payhub/internal/callback"
 	"github.com/payhub/payhub/internal/ops"
@@ -28,8 +29,8 @@ func startEvents(
 	webhooks := webhook.New(webhook.Config{
 		Engine: h.Client, Store: store, Feed: events, Tenants: routes.Tenants, Network: network, Key: key.Seed(), Now: time.Now, Log: h.log,
 		Jobs: h.telemetry.Jobs, Record: h.telemetry.Record,
-		Accounts: func(owner, tenant string) []string {
-			return guard.AccountsOf(h.listeners.access.Keys, owner, tenant, time.Now())
+		Reach: func(caller, tenant string) (auth.Reach, error) {
+			return guard.ReachOf(h.listeners.access.Keys, caller, tenant, time.Now())
 		},
 	})
 	for _, route := range append(events.Routes(), webhooks.Routes()...) {

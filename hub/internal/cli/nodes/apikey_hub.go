@@ -98,7 +98,7 @@ func (k hubKey) submitNew(verb string, lifetime time.Duration, body map[string]a
 func (k hubKey) revoke() error {
 	err := k.app.Perform(k.command.Context(), "apikey revoke", k.path("revoke"), k.action, nil)
 	if err == nil && !k.action.DryRun {
-		k.app.Warn("the client's webhooks and scheduled payments may continue: see payhub apikey leftovers NAME --tenant " + k.tenant)
+		k.app.Warn("the client's batches and scheduled payments may continue: see payhub apikey leftovers NAME --tenant " + k.tenant)
 	}
 	return err
 }

@@ -79,6 +79,6 @@ func afterRevocation(c *cobra.Command, a *kit.App, revoked []tenantKey) {
 			}
 			a.Warn("the key is revoked, but the hub could not list what it leaves behind: " + kit.AsFailure(err).Why)
 		}
-		a.Warn(fmt.Sprintf("its webhooks and scheduled payments may continue: see payhub apikey leftovers %s --tenant %s", k.name, k.tenant))
+		a.Warn(fmt.Sprintf("its batches and scheduled payments may continue: see payhub apikey leftovers %s --tenant %s", k.name, k.tenant))
 	}
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/hub/internal/clients/feed"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
+	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/ledgertest"
@@ -60,9 +61,11 @@ func newCluster(t *testing.T, server *ledgertest.Postgres, nodes int) *cluster {
 		store := c.open(c.proxy.URL)
 		c.nodes = append(c.nodes, New(Config{
 			Store: store, Tenants: tenants, Key: Key("key"), Log: slog.New(slog.DiscardHandler),
-			Feed:     feed.Feed{Log: ops.NewEventLog(store), RestoredAt: func(context.Context) (time.Time, error) { return time.Time{}, nil }},
-			Now:      func() time.Time { return time.UnixMilli(c.millis.Load()) },
-			Accounts: func(owner, _ string) []string { return []string{"MSISDN/" + owner} },
+			Feed: feed.Feed{Log: ops.NewEventLog(store), RestoredAt: func(context.Context) (time.Time, error) { return time.Time{}, nil }},
+			Now:  func() time.Time { return time.UnixMilli(c.millis.Load()) },
+			Reach: func(owner, _ string) (auth.Reach, error) {
+				return auth.Reach{Accounts: []string{"MSISDN/" + owner}}, nil
+			},
 		}))
 	}
 	return c

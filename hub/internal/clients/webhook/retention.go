@@ -40,7 +40,7 @@ func (s *Service) pruneQueues(ctx context.Context, tenant string, queues []ops.W
 		switch w := r.find(q.Webhook); {
 		case w == nil, w.Deleted:
 			err = errors.Join(err, q.Drop(ctx))
-		case s.obstacle(*w) != "":
+		case s.isAbandoned(*w):
 			err = errors.Join(err, q.Prune(ctx, before), q.PrunePending(ctx, before))
 		default:
 			err = errors.Join(err, q.Prune(ctx, before))
@@ -51,6 +51,12 @@ func (s *Service) pruneQueues(ctx context.Context, tenant string, queues []ops.W
 		err = errors.Join(err, r.append(ctx, r.webhooks[i].tombstone("retention")))
 	}
 	return err
+}
+
+// isAbandoned reports whether a webhook's waiting deliveries expire. They do not while its key may be valid, and only cannot be read.
+func (s *Service) isAbandoned(w webhook) bool {
+	obstacle := s.obstacle(w)
+	return obstacle != "" && obstacle != errKeysUnreadable.Error()
 }
 
 // forgetAddresses removes the addresses of long-deleted webhooks from their registers, and then from the store's copy of those.

@@ -12,6 +12,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/ledgertest"
@@ -81,7 +82,7 @@ func checkRetention(t *testing.T, address string) {
 	engine := &journals{store: store, now: time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC), entries: map[int64][]sdk.JournalEntry{}}
 	s := New(Config{
 		Engine: engine, Store: store, Key: Key("key"), Now: func() time.Time { return engine.now },
-		Accounts: func(string, string) []string { return nil },
+		Reach: func(string, string) (auth.Reach, error) { return auth.Reach{}, nil },
 	})
 	current := func() *registry {
 		r, err := readRegistry(ctx, engine, "green")

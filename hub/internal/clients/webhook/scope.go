@@ -1,6 +1,7 @@
 package webhook
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/base64"
@@ -8,20 +9,38 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
+	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment/public"
 )
 
-// viewerOf returns whose events a webhook gets now.
+var (
+	errKeyRevoked     = errors.New("its creator's API key is revoked")
+	errKeysUnreadable = errors.New("the API keys cannot be read now")
+)
+
+// viewerOf returns whose events a webhook gets now. One that an API key has created gets no more than the keys of that name can read.
 func (c *Config) viewerOf(w webhook) (public.Viewer, error) {
 	viewer := public.Viewer{Tenant: w.Tenant, Caller: w.Owner}
-	if w.Owner == "" {
+	if w.Owner == "" && !strings.HasPrefix(w.CreatedBy, auth.KeyPrefix) {
 		return viewer, nil
 	}
-	if viewer.Accounts = c.Accounts(w.Owner, w.Tenant); len(viewer.Accounts) == 0 { // no accounts would mean all
+	reach, err := c.Reach(cmp.Or(w.Owner, w.CreatedBy), w.Tenant)
+	switch {
+	case err != nil:
+		return public.Viewer{}, errKeysUnreadable
+	case reach.Revoked:
+		return public.Viewer{}, errKeyRevoked
+	case w.Owner == "" && !reach.WholeTenant:
+		return public.Viewer{}, errors.New("its creator has no valid API key for all accounts")
+	case w.Owner == "":
+		return viewer, nil
+	case len(reach.Accounts) == 0: // no accounts would mean all
 		return public.Viewer{}, errors.New("its owner has no valid API key with limited accounts")
 	}
+	viewer.Accounts = reach.Accounts
 	return viewer, nil
 }
 

@@ -3,6 +3,7 @@ package webhook
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net/http"
 	"slices"
 	"sync"
@@ -32,8 +33,8 @@ type sender struct {
 	callers []*callback.Caller
 	wake    signal
 	stop    context.CancelFunc
-	// accounts are the owner's at the last update. They belong to the goroutine of [Service.Run].
-	accounts []string
+	// access is what the creator's keys allowed at the last update. It belongs to the goroutine of [Service.Run].
+	access string
 
 	results  chan result
 	requests sync.WaitGroup
@@ -49,6 +50,8 @@ type sender struct {
 	reservedAt    time.Time
 	finished      []result // not stored yet
 	isGone        bool     // the receiver has ended the webhook with a 410
+	// hadKey is true once this node has known a valid key of the creator. Before that, its key file may be older than the webhook.
+	hadKey bool
 	// hasBacklog is true if the queue may have deliveries that were never attempted. Further events then stay in the feed.
 	hasBacklog bool
 }
@@ -63,14 +66,15 @@ func newSender(service *Service, w webhook, stop context.CancelFunc) *sender {
 	return s
 }
 
-// update gives the sender the current state of its webhook, and wakes it if that or its owner's accounts have changed.
+// update gives the sender the current state of its webhook, and wakes it if that or its creator's keys have changed.
 func (s *sender) update(w webhook) {
-	viewer, _ := s.viewerOf(w) // the sender reports an owner without a key
+	viewer, err := s.viewerOf(w) // the sender reports the error
+	access := fmt.Sprint(scopeOf(viewer), err)
 	previous := s.webhook.Swap(&w)
-	if previous != nil && (previous.Serial != w.Serial || !slices.Equal(s.accounts, viewer.Accounts)) {
+	if previous != nil && (previous.Serial != w.Serial || s.access != access) {
 		s.wake.raise()
 	}
-	s.accounts = viewer.Accounts
+	s.access = access
 }
 
 func (s *sender) run(ctx context.Context) {
@@ -123,12 +127,17 @@ func (s *sender) round(ctx context.Context, w webhook) (wait time.Duration, err 
 	if s.isGone {
 		return syncInterval, s.Disable(ctx, w.Tenant, w.ID, "receiver", "its receiver has responded with 410")
 	}
-	if obstacle := s.obstacle(w); obstacle != "" {
+	obstacle := s.obstacle(w)
+	if s.hadKey && obstacle == errKeyRevoked.Error() { // A pause would end with the next key of that name, and the receiver may be a thief's.
+		return syncInterval, s.Disable(ctx, w.Tenant, w.ID, "revocation", obstacle)
+	}
+	if obstacle != "" {
 		s.Log.Warn("a webhook is paused", "webhook", w.ID, "tenant", w.Tenant, "error", obstacle)
 		s.reader.unsubscribe()
-		s.awaitUpdate(ctx, w)
+		s.awaitUpdate(ctx, w, obstacle)
 		return 0, nil
 	}
+	s.hadKey = true
 	if pause := s.pace.resumeAt.Sub(s.Now()); pause > 0 {
 		return pause, nil
 	}
@@ -141,9 +150,9 @@ func (s *sender) round(ctx context.Context, w webhook) (wait time.Duration, err 
 	return s.fill(ctx, w)
 }
 
-// awaitUpdate waits until the obstacle of a paused webhook is gone, or a result has come.
-func (s *sender) awaitUpdate(ctx context.Context, w webhook) {
-	for ctx.Err() == nil && len(s.finished) == 0 && s.obstacle(w) != "" {
+// awaitUpdate waits until the obstacle of a paused webhook has changed, or a result has come.
+func (s *sender) awaitUpdate(ctx context.Context, w webhook, obstacle string) {
+	for ctx.Err() == nil && len(s.finished) == 0 && s.obstacle(w) == obstacle {
 		s.await(ctx, time.Minute)
 		w = *s.webhook.Load()
 	}

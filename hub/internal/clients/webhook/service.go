@@ -12,6 +12,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/records/register"
 	"github.com/payhub/payhub/hub/internal/records/restored"
+	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/callback"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/platform/periodic"
@@ -34,11 +35,11 @@ type Config struct {
 	Key     Key
 	// Record exports the span of a delivery. It may be nil.
 	Record trace.Recorder
-	// Accounts returns those that a caller is limited to now; none once its key has expired or was revoked.
-	Accounts func(owner, tenant string) []string
-	Now      func() time.Time
-	Log      *slog.Logger
-	Jobs     *periodic.Runner
+	// Reach returns what a caller's API keys reach now. It fails while they cannot be read.
+	Reach func(caller, tenant string) (auth.Reach, error)
+	Now   func() time.Time
+	Log   *slog.Logger
+	Jobs  *periodic.Runner
 }
 
 // Service manages webhooks through its routes, and delivers to them while it runs.
