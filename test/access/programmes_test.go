@@ -37,7 +37,8 @@ func TestOnlyAKeyThatMayPayFromAProgrammeNamesIt(t *testing.T) {
 				bluePhone)
 		}))
 		const tenants = `[{id: greenbank, directory: {url: %q, beneficiaryTypes: [PERSONAL_ID], programs: [` +
-			`{id: welfare, account: budget}, {id: unfunded, beneficiaryTypes: [ALIAS]}]}}, bluebank, redbank]`
+			`{id: welfare, account: budget, beneficiaryTypes: [PERSONAL_ID]}, {id: pensions, account: budget}, ` +
+			`{id: unfunded, beneficiaryTypes: [ALIAS]}]}}, bluebank, redbank]`
 		h := startWith(t, newProvider(t), "--hub.tenants", fmt.Sprintf(tenants, adapter.URL))
 		bank := h.keyOf("greenbank", "bank")
 		shop := h.keyOf("greenbank", "shop", "--account", "MSISDN/"+greenPhone)
@@ -47,14 +48,18 @@ func TestOnlyAKeyThatMayPayFromAProgrammeNamesIt(t *testing.T) {
 			name         string
 			caller       func(request, body string, header ...string) response
 			field, value string
-			allowed      bool
+			// deniedFor is the field that the rejection names. It is empty if the request is allowed.
+			deniedFor string
 		}{
-			{"a key without the programme's account", shop, "program", "welfare", false},
-			{"a key with the programme's account", ministry, "program", "welfare", true},
-			{"a limited key, and a programme without an account", ministry, "program", "unfunded", false},
-			{"an unlimited key, and a programme without an account", bank, "program", "unfunded", true},
-			{"a limited key that selects a register", ministry, "registeringInstitution", "health", false},
-			{"an unlimited key that selects a register", bank, "registeringInstitution", "health", true},
+			{"a key without the programme's account", shop, "program", "welfare", "program"},
+			{"a key with the programme's account", ministry, "program", "welfare", ""},
+			{"a limited key, and a type of the tenant", shop, "purpose", "SALA", "to.type"},
+			{"a limited key, and a type that its programme does not list", ministry, "program", "pensions", "to.type"},
+			{"an unlimited key, and a type of the tenant", bank, "purpose", "SALA", ""},
+			{"a limited key, and a programme without an account", ministry, "program", "unfunded", "program"},
+			{"an unlimited key, and a programme without an account", bank, "program", "unfunded", ""},
+			{"a limited key that selects a register", ministry, "registeringInstitution", "health", "registeringInstitution"},
+			{"an unlimited key that selects a register", bank, "registeringInstitution", "health", ""},
 		} {
 			for request, body := range programmeRequests(c.field, c.value) {
 				sent++
@@ -66,8 +71,8 @@ func TestOnlyAKeyThatMayPayFromAProgrammeNamesIt(t *testing.T) {
 				got := c.caller(request, body, header...)
 				resolved := resolutions.Load() > before
 				accepted := got.status == http.StatusOK || got.status == http.StatusCreated
-				denied := got.status == http.StatusForbidden && strings.Contains(got.body, c.field)
-				if resolved != c.allowed || accepted != c.allowed || denied == c.allowed {
+				denied := got.status == http.StatusForbidden && strings.Contains(got.body, c.deniedFor)
+				if allowed := c.deniedFor == ""; resolved != allowed || accepted != allowed || denied == allowed {
 					t.Errorf("%s: %s gets %d %s; the directory got a request: %t", c.name, request, got.status, got.body, resolved)
 				}
 			}

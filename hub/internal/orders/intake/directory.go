@@ -42,8 +42,17 @@ func (s *Service) AuthorizeScope(scope directory.Scope, accounts []string) error
 }
 
 // Resolve returns the payees of the beneficiaries that a tenant's directory knows. If that fails, the error is an [*UnavailableError].
-func (s *Service) Resolve(ctx context.Context, scope directory.Scope, names []directory.Name) (map[directory.Name]directory.Payee, error) {
-	found, err := s.Directories[scope.Tenant].Adapter.Resolve(ctx, scope, names)
+// A caller with limited accounts gets a [*ForbiddenError] unless the programme of its authorized scope lists each type.
+func (s *Service) Resolve(
+	ctx context.Context, scope directory.Scope, accounts []string, names []directory.Name,
+) (map[directory.Name]directory.Payee, error) {
+	d := s.Directories[scope.Tenant]
+	// Paying such a name unresolved instead could pay another person.
+	if len(accounts) > 0 && slices.ContainsFunc(names, func(n directory.Name) bool { return !d.ProgramHas(scope.Program, n.Type) }) {
+		const problem = "is resolved by the tenant's directory, and a key with limited accounts may use only the types of its programme"
+		return nil, &ForbiddenError{Field: FieldPayeeType, Problem: problem}
+	}
+	found, err := d.Adapter.Resolve(ctx, scope, names)
 	if failed, ok := errors.AsType[*directory.UnavailableError](err); ok {
 		s.Log.Warn("a directory gave no valid response", "tenant", scope.Tenant, "error", failed.Cause)
 		return nil, &UnavailableError{Cause: err}
@@ -84,7 +93,7 @@ func (s *Service) resolved(ctx context.Context, o Order) (Order, error) {
 		return o, nil
 	}
 	name := directory.Name{Type: names.Beneficiary.Type, ID: names.Beneficiary.ID}
-	found, err := s.Resolve(ctx, scope, []directory.Name{name})
+	found, err := s.Resolve(ctx, scope, o.Accounts, []directory.Name{name})
 	if err != nil {
 		return o, err
 	}

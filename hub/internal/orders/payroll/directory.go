@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/internal/rules/directory"
 )
@@ -39,7 +38,8 @@ func (s *Service) hasBeneficiaries(tenantID string, order contract.BatchOrder) b
 }
 
 // resolve looks up all beneficiaries of a file. It has a slot only while it reads the file, so a slow adapter delays no other tenant.
-func (s *Service) resolve(ctx context.Context, owner tenant.Tenant, order contract.BatchOrder, file File) (resolution, error) {
+func (s *Service) resolve(ctx context.Context, request Request) (resolution, error) {
+	owner, order, file := request.Tenant, request.Order, request.File
 	r := resolution{directory: s.Directories()[owner.ID], program: order.Program}
 	if !s.hasBeneficiaries(owner.ID, order) {
 		return r, nil
@@ -56,7 +56,7 @@ func (s *Service) resolve(ctx context.Context, owner tenant.Tenant, order contra
 		return r, ErrTooManyRows
 	}
 	var err error
-	r.payees, err = s.deps.Orders.Resolve(ctx, scopeOf(owner.ID, order), list.names)
+	r.payees, err = s.deps.Orders.Resolve(ctx, scopeOf(owner.ID, order), request.Accounts, list.names)
 	return r, err
 }
 

@@ -39,12 +39,13 @@ func (s *Service) DraftUpload(ctx context.Context, upload Upload) (id string, wa
 	}
 	upload.Order.Draft = true
 	order := s.completeOrder(owner.ID, upload.Order, file)
+	request := Request{Tenant: owner, Order: order, File: file}
 	if s.hasBeneficiaries(owner.ID, order) { // A repeat must not depend on the directory.
-		if first, err := s.repeatOr(ctx, Request{Tenant: owner, Order: order, File: file}, errNotRepeated); !errors.Is(err, errNotRepeated) {
+		if first, err := s.repeatOr(ctx, request, errNotRepeated); !errors.Is(err, errNotRepeated) {
 			return first.ID, nil, err
 		}
 	}
-	resolved, err := s.resolve(ctx, owner, order, file)
+	resolved, err := s.resolve(ctx, request)
 	if err != nil {
 		return "", nil, err
 	}

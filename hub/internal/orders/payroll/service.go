@@ -78,7 +78,7 @@ func (s *Service) Accept(ctx context.Context, r Request) (Accepted, error) {
 			}
 		}
 		var err error
-		if resolved, err = s.resolve(ctx, r.Tenant, r.Order, r.File); err != nil {
+		if resolved, err = s.resolve(ctx, r); err != nil {
 			return Accepted{}, err
 		}
 	}

@@ -83,6 +83,11 @@ func (d Directory) BeneficiaryType(program, payeeType string) (declared string, 
 	return "", false
 }
 
+// ProgramHas reports whether a programme lists a type itself.
+func (d Directory) ProgramHas(program, payeeType string) bool {
+	return slices.ContainsFunc(d.Programs[program].BeneficiaryTypes, func(listed string) bool { return strings.EqualFold(listed, payeeType) })
+}
+
 // Validate returns an error if a type is declared that nothing resolves, or an adapter that gets no type.
 func (d Directory) Validate() error {
 	types := slices.Clone(d.BeneficiaryTypes)
