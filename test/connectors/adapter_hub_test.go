@@ -119,7 +119,7 @@ func (h adapterHub) payOut(rail string) (requestID, paymentID string) {
 // payBatch follows payOut, which must have made no submission.
 func (h adapterHub) payBatch(rail string) {
 	row := payoutOrder(rail, "99900000000", "1.25")
-	h.call("POST", "/v1/batches", `{"payments":[`+row+`,`+row+`]}`)
+	h.call("POST", "/v1/batches", `{"payments":[`+row+`,{"reference":"second",`+row[1:]+`]}`)
 	testkit.Eventually(h.T, "the batch is paid in one submission", func() bool {
 		return strings.Count(h.call("GET", "/api/v1/submissions", ""), `"COMPLETED"`) == 1 && h.hasBalance("37.25")
 	})

@@ -171,7 +171,7 @@ func TestALoanIsPaidOutOnceWithItsNetAmount(t *testing.T) {
 			orders = append(orders, v1Order(accountParty(account), walletParty, "98", ""))
 		}
 		var batch struct{ ID string }
-		l.green.call("POST /batches", `{"payments":[`+strings.Join(orders, ",")+`]}`, "Batch", &batch)
+		l.green.call("POST /batches", "{"+v1Batch(orders)+"}", "Batch", &batch)
 		l.expectAt("/v1/batches/"+batch.ID, `"committed":2`, `"aborted":1`)
 		l.expect(rows[1], 100, 3*98)
 		l.expectSends(3)

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -45,9 +46,9 @@ func TestFullWalletsHoldNoOtherWageBack(t *testing.T) {
 			},
 		})
 		time.Sleep(5 * time.Second) // The hub reads the balance.
-		twenty := "," + v1Order(greenParty, strings.Replace(walletParty, wallet, fullWallet, 1), "1", "") +
-			strings.Repeat(","+v1Order(greenParty, walletParty, "1", ""), 19)
-		c.call("POST /batches", `{"payments":[`+strings.Repeat(twenty, 5)[1:]+`]}`, "Batch", nil)
+		twenty := slices.Repeat([]string{v1Order(greenParty, walletParty, "1", "")}, 20)
+		twenty[0] = v1Order(greenParty, strings.Replace(walletParty, wallet, fullWallet, 1), "1", "")
+		c.call("POST /batches", "{"+v1Batch(slices.Repeat(twenty, 5))+"}", "Batch", nil)
 		began := time.Now()
 		c.expectBooks("green-1 905.00 (held 5.00)")
 		if took := time.Since(began); took >= 30*time.Second {

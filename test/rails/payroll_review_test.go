@@ -73,9 +73,9 @@ func TestAPreviewMarksTheMistakesOfAPayroll(t *testing.T) {
 
 		// The columns are remembered, also in another order.
 		second := h.uploadSheet("phone;NAME;Net Pay\n0712000111;Ada;25000\n0712000112;Baraka;1800\n0712000114;Dan;12,50\n" +
-			"071200011;Eve;90\n0712000116;Fay;80\n+254712000116;Fay;80\n;Gil;0\n")
+			"071200011;Eve;90\n0712000116;Fay;80\n+254712000116;Fay;81\n;Gil;0\n")
 		summary := []string{
-			"paid recently with another amount: 1", "equal to a row of a recent batch: 1", "more than once: 2", "will reject: 2",
+			"paid recently with another amount: 1", "of this or a recent batch: 1", "more than once: 2", "will reject: 2",
 			"only 5600.00 KES is available", "new payees: 3, other amounts: 1, missing payees: 1", "missing: Chao 254712000113", "line 8: Gil",
 		}
 		expectText(t, h.run("batch", "preview", second, "--tenant", "greenbank"), append(summary,
@@ -89,6 +89,18 @@ func TestAPreviewMarksTheMistakesOfAPayroll(t *testing.T) {
 
 		h.Ask(http.MethodPost, "/sim/faults", `{"kind":"error-5xx","target":"greenbank/*","share":1}`, asJSON)
 		expectText(t, h.run("batch", "preview", second), "its balance was not checked", "will reject: 2")
+	})
+}
+
+func TestACopyInASheetIsNoNewRow(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		_, rail := mpesaRail(t, 500_000, "")
+		h := startKenya(t, 10_000, rail, "")
+		id := h.uploadSheet("Name,Phone,Net Pay\nAda,254712000111,250\nBaraka,254712000112,180\nAda,254712000111,250\n", ownColumns...)
+		expectText(t, h.run("batch", "preview", id, "--tenant", "greenbank"), "3 rows, 1 duplicates")
+		h.approveAction(h.requestPayment(id), "DONE")
+		h.waitFor(3, "/batch/Summary/"+id, `"successful":2`)
+		h.expectAt("/batch/Summary/"+id, `"skipped":1`)
 	})
 }
 

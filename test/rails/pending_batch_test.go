@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"path"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -22,9 +23,9 @@ func pendingUntil(at time.Time) string {
 
 // payCents sends a batch of payouts of a cent, and returns its path below /v1.
 func payCents(c v1Client, rows int, more string) string {
-	orders := strings.Repeat(","+v1Order(greenParty, walletParty, "0.01", ""), rows)[1:]
+	orders := slices.Repeat([]string{v1Order(greenParty, walletParty, "0.01", "")}, rows)
 	var created struct{ ID string }
-	c.call("POST /batches", `{"payments":[`+orders+`]`+more+`}`, "Batch", &created)
+	c.call("POST /batches", "{"+v1Batch(orders)+more+"}", "Batch", &created)
 	return "/batches/" + created.ID
 }
 

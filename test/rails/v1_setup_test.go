@@ -23,6 +23,15 @@ func v1Order(from, to, amount, more string) string {
 	return fmt.Sprintf(`{"from":%s,"to":%s,"amount":%q,"currency":"USD"%s}`, from, to, amount, more)
 }
 
+// v1Batch returns the payments of a batch, each with a reference of its own, so that equal orders are no copies.
+func v1Batch(orders []string) string {
+	rows := make([]string, len(orders))
+	for i, order := range orders {
+		rows[i] = fmt.Sprintf(`{"reference":"r%d",%s`, i+1, order[1:])
+	}
+	return `"payments":[` + strings.Join(rows, ",") + `]`
+}
+
 // v1Client calls /v1 for a tenant, and validates each response against the OpenAPI file.
 type v1Client struct {
 	*hub

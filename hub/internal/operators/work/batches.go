@@ -31,7 +31,7 @@ func batchItem(b batch.Summary) Item {
 	for _, sum := range b.Amounts {
 		item.addAmount(sum.TotalAmount, sum.Currency)
 	}
-	if b.PossibleDuplicateOf != "" {
+	if b.PossibleDuplicateOf != "" || b.DuplicateRows > 0 {
 		item.Cause = "duplicate"
 		item.propose(post("approve-new-rows", "Pay only its new rows", nil, "/api/v1/batches/{id}/approve-new-rows", b.BatchID))
 		item.favour("approve-new-rows")

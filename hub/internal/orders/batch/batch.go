@@ -163,7 +163,7 @@ type Receipt struct {
 	Created     bool   // false if the batch was already there
 	DuplicateOf string // the id of a recent batch with some of the same rows, or ""
 	Held        bool
-	// DuplicateRows counts the rows that recent batches have paid or may still pay.
+	// DuplicateRows counts the rows that recent batches have paid or may still pay, and the copies within the file.
 	DuplicateRows int
 }
 
@@ -201,7 +201,7 @@ func submit(ctx context.Context, engine Engine, s Submission) (r Receipt, err er
 		if err != nil {
 			return r, err
 		}
-		r.DuplicateOf, r.DuplicateRows = found.first.batch, found.count
+		r.DuplicateOf, r.DuplicateRows = found.first.batch, found.count+s.Rows.index.copiesBeyond(found)
 		if s.RepeatsExpired != "" {
 			r.DuplicateOf, r.DuplicateRows = s.RepeatsExpired, s.Order.Payments
 		}
@@ -243,7 +243,7 @@ func begin(ctx context.Context, engine Engine, s start, hash []byte) (created bo
 		Constant:  []string{contract.VarBatch, contract.VarTenant},
 		Protected: []string{contract.VarProgress, contract.VarRequest, contract.VarResult},
 	}}
-	if s.DuplicateOf != "" || s.Cancelled {
+	if s.DuplicateOf != "" || s.Cancelled || s.DuplicateRows > 0 && s.Batch.Retry == nil {
 		once.Variables = s
 	}
 	return createOnce(ctx, engine, once)

@@ -57,6 +57,7 @@ type rowIndex struct {
 	byNumber      map[int]identity
 	// uncorrected leads from what the earlier attempts at a retry's row have paid to that row.
 	uncorrected map[identity]identity
+	copies      copies
 }
 
 func (x *rowIndex) add(row contract.BatchRow) {
@@ -67,6 +68,7 @@ func (x *rowIndex) add(row contract.BatchRow) {
 	id := identify(row)
 	x.count[id]++
 	x.byNumber[row.Row] = id
+	x.copies.add(row, id, x.count[id])
 	if row.RequestID != DefaultRequestID(row.Row) {
 		x.byRequest[identifyRequest(row)] = id
 	}

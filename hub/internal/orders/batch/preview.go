@@ -11,7 +11,7 @@ import (
 // HeldRow is a row of a held batch.
 type HeldRow struct {
 	contract.BatchRow
-	// Duplicate is true if another batch has paid the row, or may still pay it.
+	// Duplicate is true if another batch has paid the row or may still pay it, or if it is a copy of an earlier row of its file.
 	Duplicate bool `json:"duplicate,omitempty"`
 	// UnpaidIn is the batch whose equal row is not paid yet. If that is cancelled or fails, and this row was skipped, neither pays it.
 	UnpaidIn string `json:"unpaidIn,omitempty"`
@@ -64,7 +64,8 @@ func markDuplicates(ctx context.Context, engine Engine, held heldBatch, others r
 	marked := make([]HeldRow, len(all))
 	for i, row := range all {
 		id := identify(row)
-		marked[i] = HeldRow{BatchRow: row, Duplicate: found.rows[id] > 0 || held.RepeatsExpired != ""}
+		isCopy := s.Batch.Retry == nil && search.rows.copies.byNumber[row.Row] > 0 // The copies in a retry were approved with its file.
+		marked[i] = HeldRow{BatchRow: row, Duplicate: found.rows[id] > 0 || isCopy || held.RepeatsExpired != ""}
 		if marked[i].Duplicate {
 			marked[i].UnpaidIn = found.unpaid[id]
 		}

@@ -59,7 +59,7 @@ type Summary struct {
 	Program       string `json:"programId"`
 	PayerFSP      string `json:"payerFsp"`
 	CreatedAt     int64  `json:"createdAt"` // ms since 1970 UTC
-	// PossibleDuplicateOf is the id of a recent batch with some of the same rows, and DuplicateRows counts such rows.
+	// PossibleDuplicateOf is the id of a recent batch with some of the same rows. DuplicateRows counts those and the file's own copies.
 	PossibleDuplicateOf string `json:"possibleDuplicateOf,omitempty"`
 	DuplicateRows       int    `json:"duplicateRows,omitempty"`
 	// ExecuteAt, Draft and CreatedBy are as in [contract.BatchOrder]. RetryOf is the batch in which the rows have failed.

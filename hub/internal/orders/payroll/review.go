@@ -73,7 +73,7 @@ type Kind struct {
 
 // Kinds lists all kinds, the most serious first.
 var Kinds = []Kind{
-	{"duplicate", "equal to a row of a recent batch", true, func(r *Row) bool { return r.Duplicate }},
+	{"duplicate", "equal to an earlier row of this or a recent batch", true, func(r *Row) bool { return r.Duplicate }},
 	{"duplicateUnpaid", "equal to a row that is not paid yet, and may never be", true, func(r *Row) bool { return r.UnpaidIn != "" }},
 	{"paidBefore", "paid recently with another amount", true, func(r *Row) bool { return r.Marks.PaidBefore.Batch != "" }},
 	{"payeeTwice", "with a payee who is in the file more than once", true, func(r *Row) bool { return r.Marks.SamePayeeAs != 0 }},

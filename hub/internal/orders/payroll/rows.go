@@ -234,7 +234,7 @@ func (l *rowList) route(v *violations, names *rowFields, f rowFields, payee cont
 	return found.ID, ""
 }
 
-// unique requires an id that no earlier row has. Two rows with the same payee and amount are two payments.
+// unique requires an id that no earlier row has. Two rows with ids of their own are two payments, even if they are otherwise equal.
 func (l *rowList) unique(v *violations, where, name, id string) {
 	before := len(*v)
 	if id == "" {

@@ -112,8 +112,8 @@ func (s *Service) accept(ctx context.Context, r Request, resolved resolution) (A
 		rows.warnOfFloats(ctx, s.deps.Rails, log)
 	}
 	log.Info("a batch was accepted", "payments", rows.rows.Count(), "new", accepted.Created)
-	if accepted.Created && accepted.DuplicateOf != "" {
-		log.Warn("a batch repeats rows of a recent one", "duplicateOf", accepted.DuplicateOf, "held", accepted.Held)
+	if accepted.Created && accepted.DuplicateRows > 0 {
+		log.Warn("a batch repeats rows of its own or of a recent one", "duplicateOf", accepted.DuplicateOf, "held", accepted.Held)
 	}
 	accepted.Warnings = rows.warnings
 	return accepted, nil

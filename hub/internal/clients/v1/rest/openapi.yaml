@@ -1211,7 +1211,7 @@ components:
       type: string
       enum: [SCHEDULED, HELD, IN_PROGRESS, COMPLETED, CANCELLED]
       description: >-
-        SCHEDULED: it waits for `executeAt`. HELD: it resembles a recent batch, and waits for an operator. IN_PROGRESS: some rows have
+        SCHEDULED: it waits for `executeAt`. HELD: it has duplicate rows, and waits for an operator. IN_PROGRESS: some rows have
         not ended. COMPLETED: all rows have ended, paid or not. CANCELLED: it was stopped.
     BatchList:
       type: object

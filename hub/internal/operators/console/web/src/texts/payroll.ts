@@ -101,7 +101,7 @@ export const payrollEn = {
   'review.all': 'Show all rows',
   'review.marks': 'To check',
   'review.rejected': 'Rows that the rail will reject: {rows}',
-  'review.duplicate': 'Rows that a recent batch has too: {rows}',
+  'review.duplicate': 'Rows that repeat one of this or a recent batch: {rows}',
   'review.duplicateUnpaid': 'Rows that a recent batch has not paid yet, and may never pay: {rows}',
   'review.paidBefore': 'Rows that were just paid with another amount: {rows}',
   'review.payeeTwice': 'Rows whose payee is in the file more than once: {rows}',

@@ -72,7 +72,7 @@ export const workEn = {
   'item.suspense.payee': '{amount} has arrived, but no account could take it. It waits in the suspense account.',
   'item.batches.draft': 'A batch of {total} payments for {amount} is uploaded, and nothing is paid yet.',
   'item.batches.draft.one': 'A batch for {amount} is uploaded, and nothing is paid yet.',
-  'item.batches.duplicate': 'A batch for {amount} is held, because another batch has the same rows ({rows} of {total}).',
+  'item.batches.duplicate': 'A batch for {amount} is held, because it has duplicate rows ({rows} of {total}).',
   'item.failedRows': '{rows} of the {total} payments of a batch have failed, so {amount} is not paid.',
   'item.failedRows.one': 'One payment of a batch has failed, so {amount} is not paid.',
   'item.placesDown': '{place} does not respond. Payments that wait for it: {rows}.',

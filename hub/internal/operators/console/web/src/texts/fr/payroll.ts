@@ -103,7 +103,7 @@ export const payrollFr: Record<keyof typeof payrollEn, string> = {
   'review.all': 'Voir toutes les lignes',
   'review.marks': 'À vérifier',
   'review.rejected': 'Lignes que le rail rejettera : {rows}',
-  'review.duplicate': 'Lignes déjà présentes dans un lot récent : {rows}',
+  'review.duplicate': 'Lignes déjà présentes dans ce lot ou un lot récent : {rows}',
   'review.duplicateUnpaid': 'Lignes qu’un lot récent n’a pas encore payées, et peut ne jamais payer : {rows}',
   'review.paidBefore': 'Lignes qui viennent d’être payées avec un autre montant : {rows}',
   'review.payeeTwice': 'Lignes dont le bénéficiaire figure plusieurs fois : {rows}',

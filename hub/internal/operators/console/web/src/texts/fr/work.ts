@@ -73,7 +73,7 @@ export const workFr: Record<keyof typeof workEn, string> = {
   'item.suspense.payee': '{amount} sont arrivés, mais aucun compte n’a pu les recevoir. Ils restent en compte d’attente.',
   'item.batches.draft': 'Un lot de {total} paiements pour {amount} est importé, et rien n’est encore payé.',
   'item.batches.draft.one': 'Un lot de {amount} est importé, et rien n’est encore payé.',
-  'item.batches.duplicate': 'Un lot de {amount} est retenu, car un autre lot contient les mêmes lignes ({rows} sur {total}).',
+  'item.batches.duplicate': 'Un lot de {amount} est retenu, car il contient des lignes en double ({rows} sur {total}).',
   'item.failedRows': '{rows} des {total} paiements d’un lot ont échoué : {amount} ne sont pas payés.',
   'item.failedRows.one': 'Un paiement d’un lot a échoué : {amount} ne sont pas payés.',
   'item.placesDown': '{place} ne répond pas. Paiements en attente : {rows}.',
