@@ -38,10 +38,15 @@ type owner struct {
 
 	undelivered undelivered // jobs that leadership was lost over
 
+	alarm
+	pacer pacer
+}
+
+// alarm wakes the owner for work that is due.
+type alarm struct {
 	timer *time.Timer
 	again bool // something is due already
 	idle  bool // the last decision came to nothing
-	pacer pacer
 }
 
 const (

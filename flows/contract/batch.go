@@ -5,7 +5,8 @@ import "github.com/payhub/payhub/flows/contract/money"
 // JobBatchPay brings a batch of payments on by one step: BatchStep → BatchProgress. It is served by hub/internal/orders/batch.
 const JobBatchPay = "hub.batch.pay"
 
-// JobBatchPayers stores the accounts of a batch's payers. It takes a BatchPayersRequest and has no result. It is served by hub/internal/orders/batch.
+// JobBatchPayers stores the accounts of a batch's payers. It takes a BatchPayersRequest and has no result. It is served by
+// hub/internal/orders/batch.
 const JobBatchPayers = "hub.batch.payers"
 
 // BatchPayersRequest is the request of JobBatchPayers.

@@ -6,7 +6,8 @@ import (
 )
 
 // Inbound is a message from outside that an instance may be waiting for: a scheme's callback, a provider's notification, an
-// operator's answer. Whoever receives one answers its sender with success only after the inbox has it (see package hub/internal/orders/inbox).
+// operator's answer. Whoever receives one answers its sender with success only after the inbox has it (see package
+// hub/internal/orders/inbox).
 type Inbound struct {
 	Tenant  string `json:"tenant"`  // whose it is
 	Channel string `json:"channel"` // how it came: one of the Channel constants

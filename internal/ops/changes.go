@@ -33,12 +33,7 @@ type Changes struct {
 	// Incidents are those that came to be or were resolved, by key. Of one that came to be
 	// earlier only ResolvedAt is set.
 	Incidents map[int64]*Incident
-	// Messages are those that are kept, by key; nil is one that is no longer.
-	Messages map[int64]*Message
-	// Subscriptions are those that were opened, by key; nil is one that was closed.
-	Subscriptions map[int64]*Subscription
-	// Timers are those that were started, by key; nil is one that has ended.
-	Timers map[int64]*Timer
+	EventChanges
 	// Definitions are those that were deployed.
 	Definitions []Definition
 	// Tasks are user tasks and forms.
@@ -55,6 +50,16 @@ type Changes struct {
 	Actions map[int64]*ActionChange
 	// Batches are batches of payments, by instance key.
 	Batches map[int64]*BatchChange
+}
+
+// EventChanges is the part of [Changes] about the events that instances wait for.
+type EventChanges struct {
+	// Messages are those that are kept, by key; nil is one that is no longer.
+	Messages map[int64]*Message
+	// Subscriptions are those that were opened, by key; nil is one that was closed.
+	Subscriptions map[int64]*Subscription
+	// Timers are those that were started, by key; nil is one that has ended.
+	Timers map[int64]*Timer
 }
 
 // DefinitionElement names an element of a process definition.
@@ -116,8 +121,10 @@ func (c *PaymentChange) NoteStep() { c.Facts[factSteps] = json.RawMessage("true"
 func NewChanges(partition int32, after int64) *Changes {
 	return &Changes{
 		Partition: partition, After: after, Tasks: TaskChanges{Attributes: map[int64]*UserTask{}, States: map[int64]string{}},
-		Instances: map[int64]*InstanceChange{}, Payments: map[int64]*PaymentChange{}, Elements: map[int64]*Element{}, Ended: map[DefinitionElement]Ends{},
-		Jobs: map[int64]*Job{}, Workers: map[JobWorker]int64{}, Incidents: map[int64]*Incident{}, Messages: map[int64]*Message{},
-		Subscriptions: map[int64]*Subscription{}, Timers: map[int64]*Timer{}, Inbound: map[int64]*InboundChange{}, Settlements: map[int64]*SettlementChange{}, Actions: map[int64]*ActionChange{}, Batches: map[int64]*BatchChange{},
+		Instances: map[int64]*InstanceChange{}, Payments: map[int64]*PaymentChange{}, Elements: map[int64]*Element{},
+		Ended: map[DefinitionElement]Ends{}, Jobs: map[int64]*Job{}, Workers: map[JobWorker]int64{}, Incidents: map[int64]*Incident{},
+		EventChanges: EventChanges{Messages: map[int64]*Message{}, Subscriptions: map[int64]*Subscription{}, Timers: map[int64]*Timer{}},
+		Inbound:      map[int64]*InboundChange{}, Settlements: map[int64]*SettlementChange{}, Actions: map[int64]*ActionChange{},
+		Batches: map[int64]*BatchChange{},
 	}
 }

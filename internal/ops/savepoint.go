@@ -7,8 +7,9 @@ import (
 	"time"
 )
 
-// A savepoint lets [Store.Rewind] take a partition back to a backup. Rows above its highest key are new, and a rewind deletes them. The rows of
-// any other key get a before-image at their first change. A payment that begins and ends between two backups therefore costs nothing.
+// A savepoint lets [Store.Rewind] take a partition back to a backup. Rows above its highest key are new, and a rewind deletes them. The
+// rows of any other key get a before-image at their first change. A payment that begins and ends between two backups therefore costs
+// nothing.
 type savepoint struct {
 	Progress
 	partition          int32

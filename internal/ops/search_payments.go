@@ -173,8 +173,8 @@ func (l *nameLookups) add(where string, limit int, args ...any) {
 	l.args = append(append(l.args, args...), limit)
 }
 
-// addEqual looks for the newest payments with one of some names. own is the result of [Store.ownPayments], without which a small tenant would
-// read all of another one's payments with that name.
+// addEqual looks for the newest payments with one of some names. own is the result of [Store.ownPayments], without which a small tenant
+// would read all of another one's payments with that name.
 func (l *nameLookups) addEqual(own fewPayments, limit int, names ...string) {
 	const newestFirst = " ORDER BY instance_key DESC"
 	var named condition

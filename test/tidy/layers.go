@@ -107,6 +107,7 @@ var layers = []layer{
 	{"engine/cluster/placement", []string{"engine/dataformat"}},
 	{"engine/cluster", []string{
 		"engine/partition", "engine/record", "engine/internal/delivery", "engine/internal/nodepb", "internal/platform/retry",
+		"engine/dataformat",
 	}},
 	{"engine/backup", []string{"engine/raftlog", "engine/cluster/placement", "engine/dataformat", "internal/platform/network"}},
 	{"engine/node", []string{

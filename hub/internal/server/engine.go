@@ -75,9 +75,7 @@ func startEngine(ctx context.Context, p process, clock *devClock) (store *ops.St
 		return nil, startFailure(err)
 	}
 	p.cluster.engine.Store(engine)
-	engine.Router().Calls().Handle(actuator.CallName, actuator.Answer(actuatorHandler(p)))
-	engine.Router().Calls().Handle(fingerprintsCall, respondWithFingerprints(p))
-	engine.Router().Calls().Handle(streamSpansCall, respondWithStreamSpans(n))
+	answerMembers(p, engine)
 	n.onStop("engine", func(context.Context) error { return engine.Close() })
 	if n.Clustered() {
 		if err := awaitRaise(ctx, n, engine); err != nil {
@@ -91,6 +89,14 @@ func startEngine(ctx context.Context, p process, clock *devClock) (store *ops.St
 	startRestoreCheck(p, engine, keys)
 	reportEngine(n, engine)
 	return store, nil
+}
+
+// answerMembers serves the calls that the other members of the cluster make to this node.
+func answerMembers(p process, engine *enginenode.Node) {
+	calls := engine.Router().Calls()
+	calls.Handle(actuator.CallName, actuator.Answer(actuatorHandler(p)))
+	calls.Handle(fingerprintsCall, respondWithFingerprints(p))
+	calls.Handle(streamSpansCall, respondWithStreamSpans(p.node))
 }
 
 // awaitRaise holds the start back while the cluster's data format is too old for this version. The management port and gossip are up,

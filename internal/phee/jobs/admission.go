@@ -35,7 +35,8 @@ func admit(ctx context.Context, systems Systems, system ams.System, carried json
 	if admission.Joins != "" {
 		key = admission.Joins
 	}
-	ctx = observer.WithJob(ctx, observer.Job{Owner: journal.Owner, AcceptedAt: time.UnixMilli(journal.Entries[0].At), Payment: admission.Payment})
+	acceptedAt := time.UnixMilli(journal.Entries[0].At)
+	ctx = observer.WithJob(ctx, observer.Job{Owner: journal.Owner, AcceptedAt: acceptedAt, Payment: admission.Payment})
 	return ctx, admitting{system, admission, systems}, key
 }
 

@@ -29,7 +29,8 @@ type sample struct {
 }
 
 // TestEarlierVersionsAreUnderstood: each folder of testdata is a schema that payhub had, with records of it. Such a folder is never
-// changed. After a change of record.proto that was released, keep another one: go test ./exporter/kafka/internal/typed -run Earlier -keep N.
+// changed. After a change of record.proto that was released, keep another one:
+// go test ./exporter/kafka/internal/typed -run Earlier -keep N.
 func TestEarlierVersionsAreUnderstood(t *testing.T) {
 	if *keep != "" {
 		keepVersion(t, filepath.Join("testdata", *keep))

@@ -41,7 +41,8 @@ func (s *Starter) CheckQuote(ctx context.Context, id string, terms payment.Terms
 }
 
 // WithholdsPromise reports whether a quote must leave out what the payee gets, because the flow of the tenant's incoming transfers may
-// change the credit. net is true if the payer has ordered that amount. The quote then promises it, and the hub rejects a flow that lowers it.
+// change the credit. net is true if the payer has ordered that amount. The quote then promises it, and the hub rejects a flow that
+// lowers it.
 func (s *Starter) WithholdsPromise(ctx context.Context, tenantID string, net bool) bool {
 	owner, _ := s.tenants.Get(tenantID)
 	flow, bound := owner.FlowFor(tenant.PurposeIncomingTransfer)
