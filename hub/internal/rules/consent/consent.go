@@ -12,7 +12,8 @@ import (
 const api = "payer.consent"
 
 type record struct {
-	Request string `json:"transactionId"`
+	// The operations store takes an instance with the variable transactionId for a payment.
+	Request string `json:"requestId"`
 }
 
 func keyOf(tenant, request string) sdk.OnceKey {
