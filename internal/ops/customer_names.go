@@ -23,9 +23,6 @@ func (f *facts) customers() []string {
 	ids = append(ids, f.Refund.PayerAccount.Account, f.Refund.PayeeAccount.Account)
 	if p := f.Payment; p != nil {
 		ids = append(ids, customerIDs(p)...)
-		for _, l := range p.Terms.Legs {
-			ids = append(ids, l.Account, l.Party.ID)
-		}
 	}
 	return slices.DeleteFunc(ids, func(id string) bool { return id == "" })
 }

@@ -68,6 +68,9 @@ func packFacts(p *payment.Payment, text []byte) string {
 // customerIDs returns what [CallerFilter.Customers] can match.
 func customerIDs(p *payment.Payment) []string {
 	ids := []string{p.Terms.Payer.ID, p.Terms.Payee.ID}
+	for _, l := range p.Terms.Legs {
+		ids = append(ids, l.Account, l.Party.ID)
+	}
 	for _, l := range slices.Concat(p.Legs, p.Dropped) {
 		ids = append(ids, l.Account, l.PartyAccount(), l.Party.ID)
 	}
