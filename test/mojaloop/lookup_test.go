@@ -169,14 +169,14 @@ func TestAHeaderAndABatchNameTheDFSPWhateverTheOracleHas(t *testing.T) {
 
 func testNamedDFSP(t *testing.T, s *scheme) {
 	addNamesake(t, s)
-	for _, c := range []struct{ named, oracle, books string }{
-		{"pinkbank", dev.PayeeBank, "green 997.00 (held 0.00), blue 0.00"},
-		{dev.PayeeBank, "pinkbank", "green 994.00 (held 0.00), blue 3.00"}, // It is a tenant of the hub.
+	for _, c := range []struct{ named, oracle, wage, books string }{
+		{"pinkbank", dev.PayeeBank, "2.00", "green 997.00 (held 0.00), blue 0.00"},
+		{dev.PayeeBank, "pinkbank", "3.00", "green 993.00 (held 0.00), blue 4.00"}, // It is a tenant of the hub.
 	} {
 		s.hub.RegisterParty("MSISDN", dev.Payee, "", c.oracle)
 		s.Begin(c.named, dev.TransferBody("1.00", "USD"), "X-PayeeDFSP-ID: "+c.named)
 		batch := fmt.Sprintf(`{"payments":[{"from":{"type":"MSISDN","id":%q},"to":{"type":"MSISDN","id":%q,"institution":%q},
-			"amount":"2.00","currency":"USD"}]}`, dev.Payer, dev.Payee, c.named)
+			"amount":%q,"currency":"USD"}]}`, dev.Payer, dev.Payee, c.named, c.wage)
 		header := []string{"Content-Type: application/json", "Platform-TenantId: " + dev.PayerBank, "Idempotency-Key: " + c.named}
 		if a := s.Ask(http.MethodPost, "/v1/batches", batch, header...); a.Status != http.StatusCreated {
 			t.Fatalf("%d %s", a.Status, a.Body)

@@ -4,9 +4,7 @@ import (
 	"net/http"
 	"strings"
 	"testing"
-	"time"
 
-	"github.com/payhub/payhub/engine/gatewaypb"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/sim/simhub"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
@@ -19,14 +17,14 @@ func TestAskingForMoney(t *testing.T) { hubtest.Test(t, testAskingForMoney) }
 
 func testAskingForMoney(t *testing.T) {
 	s := newScheme(t, nil, nil)
-	gateway := gatewaypb.NewGatewayClient(s.Dial())
+	isAborted := func(t dev.Transfer) bool { return t.TransferState == "ABORTED" && t.Code() != "" }
 	for _, c := range []struct {
 		name, amount, consent, money string
 		reached                      func(dev.Transfer) bool
 	}{
-		{"declined", "10.50", `{"consent":{"accept":false}}`, unpaid, func(t dev.Transfer) bool { return t.TransferState == "ABORTED" && t.Code() != "" }},
-		{"agreed-without-money", "5000.00", `{"consent":{"accept":true}}`, unpaid, func(t dev.Transfer) bool { return t.TransferState == "ABORTED" && t.Code() != "" }},
-		{"agreed", "10.50", `{"consent":{"accept":true}}`, paid, func(t dev.Transfer) bool { return t.TransferState == "COMMITTED" }},
+		{"declined", "10.50", `{"accept":false}`, unpaid, isAborted},
+		{"agreed-without-money", "5000.00", `{"accept":true}`, unpaid, isAborted},
+		{"agreed", "10.50", `{"accept":true}`, paid, func(t dev.Transfer) bool { return t.TransferState == "COMMITTED" }},
 	} {
 		a := s.Ask(http.MethodPost, "/channel/transactionRequest", dev.TransferBody(c.amount, "USD"),
 			"Platform-TenantId: "+dev.PayeeBank, "X-CorrelationID: "+c.name, "Content-Type: application/json")
@@ -35,11 +33,7 @@ func testAskingForMoney(t *testing.T) {
 		}
 		var created struct{ TransactionID string }
 		a.JSON(t, &created)
-		if _, err := gateway.PublishMessage(t.Context(), &gatewaypb.PublishMessageRequest{
-			Name: "payer-consent", CorrelationKey: created.TransactionID, Variables: c.consent, TimeToLive: time.Minute.Milliseconds(),
-		}); err != nil {
-			t.Fatal(err)
-		}
+		s.answerRequest(t, created.TransactionID, c.consent)
 		var now dev.Transfer
 		for range 600 {
 			shown := s.Ask(http.MethodGet, "/channel/transfer/"+created.TransactionID, "", "Platform-TenantId: "+dev.PayeeBank)

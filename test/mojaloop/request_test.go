@@ -1,13 +1,13 @@
 package mojaloop
 
 import (
+	"net/http"
 	"testing"
-	"time"
 
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
-	"github.com/payhub/payhub/engine/gatewaypb"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/sim/simhub"
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
@@ -31,8 +31,8 @@ func testARequestToPay(t *testing.T, s *scheme) {
 	for _, c := range []struct {
 		consent, state, money string
 	}{
-		{`{"consent":{"accept":false}}`, "REJECTED", unpaid},
-		{`{"consent":{"accept":true}}`, "ACCEPTED", "green 989.50 (held 0.00), blue 0.00"},
+		{`{"accept":false}`, "REJECTED", unpaid},
+		{`{"accept":true}`, "ACCEPTED", "green 989.50 (held 0.00), blue 0.00"},
 	} {
 		asked, err := s.hub.RequestPayment("pinkbank", simhub.RequestOrder{
 			Payee:  fspiop.PartyIDInfo{PartyIDType: "MSISDN", PartyIdentifier: "27810000001"},
@@ -42,12 +42,7 @@ func testARequestToPay(t *testing.T, s *scheme) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		gateway := gatewaypb.NewGatewayClient(s.Dial())
-		if _, err := gateway.PublishMessage(t.Context(), &gatewaypb.PublishMessageRequest{
-			Name: "payer-consent", CorrelationKey: asked.ID, Variables: c.consent, TimeToLive: time.Minute.Milliseconds(),
-		}); err != nil {
-			t.Fatal(err)
-		}
+		s.answerRequest(t, asked.ID, c.consent)
 		state := ""
 		for range 150 {
 			now, _ := s.hub.Request("pinkbank", asked.ID)
@@ -62,4 +57,14 @@ func testARequestToPay(t *testing.T, s *scheme) {
 		awaitMoney(t, s, c.money)
 	}
 	s.CheckBooks()
+}
+
+// answerRequest gives the payer's answer, once the scheme's request has reached the payer's institution and waits for it.
+func (s *scheme) answerRequest(t *testing.T, id, answer string) {
+	t.Helper()
+	testkit.Eventually(t, "the payer's answer is taken", func() bool {
+		path := "/channel/transactionRequest/" + id + "/consent"
+		a := s.Ask(http.MethodPost, path, answer, "Platform-TenantId: "+dev.PayerBank, "Content-Type: application/json")
+		return a.Status == http.StatusOK
+	})
 }

@@ -289,12 +289,12 @@ func TestPaymentsBetweenAFurtherSystemAndTheDefaultOne(t *testing.T) {
 			t.Errorf("after a stray posting at the further system, the breaks are %+v", report.Breaks)
 		}
 
-		// No flow without legs can reach the system, so none takes the payer's money.
+		// A collection that names no rail has no flow, so nothing takes the payer's money.
 		body := `{"payer":[{"key":"MSISDN","value":"` + wallet + `"},{"key":"ACCOUNTID","value":"savings:green-1"}],` +
 			`"amount":{"amount":"5","currency":"USD"}}`
 		a := h.Ask(http.MethodPost, "/channel/collection", body, asJSON, asGreenbank, "X-CorrelationID: c")
-		if !strings.Contains(a.Body, "has no legs") {
-			t.Errorf("a collection without legs gets %d %s", a.Status, a.Body)
+		if a.Status != http.StatusBadRequest || !strings.Contains(a.Body, "no flow for collection") {
+			t.Errorf("a collection without a rail gets %d %s", a.Status, a.Body)
 		}
 	})
 }

@@ -202,14 +202,14 @@ func TestTheReceiptOfALostPaybillFindsItsBreak(t *testing.T) {
 	})
 }
 
-// Nothing links this notification to the row, so the hub must take it for new money.
+// Nothing links this notification to the row, and an operator takes it for new money.
 func TestANotificationThatNoCreditedRowNamesOpensABreak(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		time.Sleep(time.Hour) // A payment at midnight may be on another day's statement.
 		h := start(t, setup{})
 		h.approveAction(h.request(creditShop(h.lostPaybill("RCP0001", "Paybill"))...), "DONE")
 		second := h.accepted(h.report("OTHER-1", `"account":"green-shop"`, "7.00"))
-		h.await(second, "COMMITTED")
+		h.settle(second, "done", "COMMITTED")
 		time.Sleep(2 * time.Minute)
 		var account floatAccount
 		account.post("RCP0001", "Paybill", 7_00)

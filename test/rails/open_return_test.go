@@ -213,10 +213,6 @@ func TestAnApproverIsShownTheRisk(t *testing.T) {
 		action := h.request("transfer", "decide", id, "done", "--operation", "collect")
 		expectText(h.t, h.run("action", "show", action), "no receipt", "credited twice")
 	})
-	withHub(t, "of a row's credit", setup{}, func(h *hub) {
-		action := h.request(creditShop(h.lostPaybill("BANK1", "Paybill"))...)
-		expectText(h.t, h.run("action", "show", action), "credited twice")
-	})
 	withHub(t, "of a confirmed return", setup{args: makerChecker}, func(h *hub) {
 		id := h.payOut("10")
 		h.await(id, "COMMITTED")

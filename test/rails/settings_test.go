@@ -110,7 +110,7 @@ func TestHarmfulSettingsAreRejected(t *testing.T) {
 			{tenantsWith(acme + `, gsma: {apiKey: "swordfish{{secrets.WORD}}"}`), "greenbank.gsma.apiKey holds a secret"},
 			{tenantsWith(acme + `, gsma: {url: "http://127.0.0.1:27001?code=swordfish"}`), "greenbank.gsma.url may hold a secret"},
 			{tenantsWith(acme + `, gsma: {apiKey: "{{secrets.MISSING}}"}`), "MISSING"},
-			{tenantsWith(acme + `, scheme: "{{secrets.WORD}}"`), "must be local"},
+			{tenantsWith(acme + `, scheme: "{{secrets.WORD}}"`), "greenbank.scheme is not a secret"},
 			{tenantsWith("rails: []"), "the rail greenbank/acme has open payments, and would be removed"},
 			{"hub: {tenants: [greenbank, bluebank, redbank]}", `would stop paying "bluebank" by default`},
 			{moved, "would get another address"},

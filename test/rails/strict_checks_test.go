@@ -22,7 +22,7 @@ func screening(t *testing.T, output, condition string) (path string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return writeModel(t, "screen.dmn", strings.Replace(string(model), `name="o"`, fmt.Sprintf("name=%q", output), 1))
+	return writeModel(t, "screen.dmn", strings.Replace(string(model), `name="allowed"`, fmt.Sprintf("name=%q", output), 1))
 }
 
 func TestMistakesInFlowsAndHooksMoveNoMoney(t *testing.T) {

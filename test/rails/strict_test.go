@@ -22,14 +22,18 @@ func writeModel(t *testing.T, name, content string) (path string) {
 	return path
 }
 
-// table writes a decision that returns hit if its input passes the test, and miss otherwise.
+// table writes a decision that returns hit if its input passes the test, and miss otherwise. Its output has the name that a hook needs.
 func table(t *testing.T, id, input, test, hit, miss string) (path string) {
+	output := "fee"
+	if hit == "true" || hit == "false" {
+		output = "allowed"
+	}
 	const rule = `<rule><inputEntry><text>%s</text></inputEntry><outputEntry><text>%s</text></outputEntry></rule>`
 	return writeModel(t, id+".dmn", fmt.Sprintf(
 		`<definitions xmlns="https://www.omg.org/spec/DMN/20191111/MODEL/" id="d-%s" name="d" namespace="n"><decision id=%[1]q name="d">`+
-			`<decisionTable hitPolicy="FIRST"><input><inputExpression><text>%s</text></inputExpression></input><output name="o"/>`+
+			`<decisionTable hitPolicy="FIRST"><input><inputExpression><text>%s</text></inputExpression></input><output name=%q/>`+
 			rule+rule+`</decisionTable></decision></definitions>`,
-		id, html.EscapeString(input), html.EscapeString(test), hit, "-", miss))
+		id, html.EscapeString(input), output, html.EscapeString(test), hit, "-", miss))
 }
 
 func tryDeploy(h *hub, path string) (code int, stdout, stderr string) {
@@ -114,7 +118,7 @@ func TestOtherDecisionsKeepTheRulesOfFEEL(t *testing.T) {
 	})
 }
 
-func TestAStrictTenantsHookCannotReadAnUnknownField(t *testing.T) {
+func TestAHookCannotReadAnUnknownField(t *testing.T) {
 	hook := func(id, field string) string {
 		return writeModel(t, id+".bpmn", `<definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL" targetNamespace="t"
 xmlns:z="http://camunda.org/schema/zeebe/1.0"><process id="`+id+`" isExecutable="true"><startEvent id="s"><extensionElements><z:ioMapping>
@@ -126,7 +130,7 @@ xmlns:z="http://camunda.org/schema/zeebe/1.0"><process id="`+id+`" isExecutable=
 	hubtest.Test(t, func(t *testing.T) {
 		file := writeModel(t, "payhub.yaml", fmt.Sprintf(tenants, "bound"))
 		h := startDev(t, "--config", file)
-		if code, _, errs := tryDeploy(h, hook("bound", "payeeAcount")); code == 0 || !strings.Contains(errs, "checks.strict") {
+		if code, _, errs := tryDeploy(h, hook("bound", "payeeAcount")); code == 0 || !strings.Contains(errs, cause) {
 			t.Errorf("the deployment of a bound hook ended with %d: %s", code, errs)
 		}
 		deploy(h, hook("bound", "payeeAccount"))

@@ -256,7 +256,8 @@ func TestDuplicateBatches(t *testing.T) {
 	}
 	now = now.Add(2 * time.Hour)
 	id, got := send("greenbank", "b", exportedAgain)
-	if shown := h.call("GET", "/batch/Summary/"+id, ""); got.json["possibleDuplicateOf"] != first || shown.json["possibleDuplicateOf"] != first || shown.json["status"] != "HELD" {
+	shown := h.call("GET", "/batch/Summary/"+id, "")
+	if got.json["possibleDuplicateOf"] != first || shown.json["possibleDuplicateOf"] != first || shown.json["status"] != "HELD" {
 		t.Errorf("reported as %s, shown as %s", got.text, shown.text)
 	}
 	for _, c := range []struct{ decision, opposite, status string }{{"approve", "reject", "IN_PROGRESS"}, {"reject", "approve", "CANCELLED"}} {
