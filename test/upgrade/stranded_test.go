@@ -17,7 +17,8 @@ type stranded struct {
 
 // startStranded starts greenbank and bluebank in a Mojaloop scheme, and a lender whose payouts are changed into shillings.
 func (h *hub) startStranded() {
-	const lender = `suspenseAccounts: {USD: suspense, KES: suspense-kes}, flows: {payout: exchanged-payout}`
+	const lender = `suspenseAccounts: {USD: suspense, KES: suspense-kes}, flows: {payout: exchanged-payout}, ` +
+		`checks: {exchangeRates: [{from: USD, to: KES, min: "100", max: "200"}]}`
 	h.start("--data", "data", "--operations.approvalTime", century, "--hub.tenants", fmt.Sprintf(
 		"[{id: greenbank, scheme: mojaloop, %s}, {id: bluebank, scheme: mojaloop, %[1]s}, {id: lender, %[1]s, %s, %s}]",
 		railSetting, fineractSetting, lender))

@@ -50,6 +50,8 @@ func PartyOf(leg *payment.Leg) contract.EffectParty {
 
 // difference names the part in which an effect is not the one that was shown, or returns "".
 func difference(shown, now contract.ActionEffect) string {
+	// A stored request may have this warning of an earlier release. Its risk is gone, because such a report is held.
+	shown.Warnings = slices.DeleteFunc(slices.Clone(shown.Warnings), func(w contract.EffectWarning) bool { return w.Code == "late-report" })
 	switch {
 	case !slices.Equal(shown.Movements, now.Movements):
 		return "accounts or amounts"
