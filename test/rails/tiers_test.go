@@ -53,7 +53,8 @@ func TestLimitsAndHooksFollowAnAccountsTier(t *testing.T) {
 	})
 	withHub(t, "in a hook", setup{tenant: ", accountAttributes: [tier], hooks: {payer: {screening: {process: screen}}}"}, func(h *hub) {
 		deploy(h, flowOf(h.t, "screen", `<scriptTask ID><extensionElements>`+
-			`<z:script expression='=get value(payment.accountAttributes, "tier") = "2"' resultVariable="allowed"/></extensionElements></scriptTask>`))
+			`<z:script expression='=get value(payment.accountAttributes, "tier") = "2"' resultVariable="allowed"/>`+
+			`</extensionElements></scriptTask>`))
 		before := payTen(h)
 		h.run("account", "set", "green-1", "--tenant", "greenbank", "--attribute", "tier=2", "--reason", "a test", "--watch")
 		if after := payTen(h); before != "ABORTED SCREENING_REJECTED" || after != "COMMITTED" {

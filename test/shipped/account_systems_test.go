@@ -13,7 +13,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdktest"
 	"github.com/payhub/payhub/flows/contract"
 	pheeams "github.com/payhub/payhub/internal/phee/ams"
-	"github.com/payhub/payhub/internal/phee/jobs" //lint:ignore SA1019 Flows without legs need these jobs.
+	"github.com/payhub/payhub/internal/phee/jobs"
 	"github.com/payhub/payhub/internal/wire"
 )
 
@@ -32,7 +32,6 @@ func accountSystems() (all []connector) {
 	} {
 		all = append(all, connector{subject: sdktest.Subject{
 			JobType: job.jobType, Variables: `{"request":{"tenant":"green",` + job.request + `}}`, Unknown: asked,
-			//lint:ignore SA1019 Deployed flows without legs still need these jobs.
 			Start: start(job.jobType, func(s sdktest.Setup) []sdk.Handler { return jobs.Handlers(bankOf(s)) }),
 		}})
 	}

@@ -14,7 +14,7 @@ import (
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/entry"
 	"github.com/payhub/payhub/internal/payment/journal"
-	"github.com/payhub/payhub/internal/phee/late" //lint:ignore SA1019 This code reads flows without legs.
+	"github.com/payhub/payhub/internal/phee/late"
 	"github.com/payhub/payhub/internal/phee/observer"
 )
 
