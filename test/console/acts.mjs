@@ -164,14 +164,14 @@ export function acts() {
 
   test('a message under a wrong name and key is attached to who waits for it', async () => {
     const asked = await request('12.00');
-    const key = await orphan('ussd-answer', 'ussd', { variables: { consent: { accept: true } } });
+    const key = await orphan('ussd-answer', 'ussd', { variables: { consent: { accept: false } } });
     const s = await open(`/inbox/${key}`, { name: 'ada' });
     await s.page.getByRole('button', { name: 'Attach' }).first().click();
     await s.page.getByLabel('Correlation key or flow number').fill(asked);
     await s.page.getByLabel('Expected message name').fill('payer-consent');
     await confirm(s.page, 'the payer says so', 'Pending approval');
     await approve('the payer says so');
-    await eventually('the request goes on', async () => (await state(asked)).state === 'ACCEPTED');
+    await eventually('the request goes on', async () => (await state(asked)).state === 'REJECTED');
     await s.done();
   });
 
