@@ -97,7 +97,7 @@ export function payroll() {
     await layout.getByText('are read as last time').waitFor();
     await fits(ada, 'layout-remembered');
     await button(ada, 'Continue to the preview').click();
-    await act(ada, 'Pay', 'December', 'Pending approval');
+    await act(ada, 'Pay duplicates too', 'December', 'Pending approval'); // Mary's second row copies her first.
     await fits(ada, 'mistakes');
     await visit(grace, '/actions?state=WAITING');
     await grace.getByRole('row', { name: 'December' }).getByRole('link').click();
@@ -105,7 +105,7 @@ export function payroll() {
       const summary = page.getByRole('region', { name: 'Before you pay' });
       for (const text of [
         'rail will reject: 2', 'just paid with another amount: 1', 'more than once: 2', 'a retry had to change: 1', 'New payees: 3',
-        'cannot cover 30,434.50 KES: only 12,650.00 KES', 'no longer in it: 2', 'Line 9 of the file: Peter Kiprop',
+        'cannot cover 29,634.50 KES: only 12,650.00 KES', 'no longer in it: 2', 'Line 9 of the file: Peter Kiprop',
       ]) await summary.getByText(text).waitFor();
       for (const name of [
         /Wanjiru.*Was just paid 2,500.00 KES/, /Achieng.*changed this number to 254712000113/, /Halima.*multiple of 1.00 KES/,
