@@ -6,7 +6,7 @@ import (
 )
 
 // Inbound is a message from outside that an instance may be waiting for: a scheme's callback, a provider's notification, an
-// operator's answer. Whoever receives one answers its sender with success only after the inbox has it (see package
+// operator's response. Its receiver responds to the sender with success only after the inbox has it (see package
 // hub/internal/orders/inbox).
 type Inbound struct {
 	Tenant  string `json:"tenant"`  // whose it is

@@ -24,7 +24,7 @@ func (h *hub) deploy(name, content string) {
 	time.Sleep(2 * time.Second)
 }
 
-// deployLocalTransfer deploys a flow without legs, which pays whoever its variables name.
+// deployLocalTransfer deploys a flow without legs, which pays the party that its variables name.
 func (h *hub) deployLocalTransfer() {
 	h.t.Helper()
 	h.deploy("local-transfer.bpmn", string(retiredflows.BPMN(retiredflows.LocalTransfer)))

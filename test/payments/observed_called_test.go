@@ -13,7 +13,7 @@ import (
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
-// callingFlow is a flow of somebody else that pays between tenants of the hub, by calling local-transfer.
+// callingFlow is a third-party flow that pays between tenants of the hub, by calling local-transfer.
 const callingFlow = `<definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL" xmlns:zeebe="http://camunda.org/schema/zeebe/1.0" targetNamespace="t">
 <process id="calls" isExecutable="true"><startEvent id="s"/><sequenceFlow id="a" sourceRef="s" targetRef="pay"/>
 <callActivity id="pay"><extensionElements><zeebe:calledElement processId="local-transfer" propagateAllChildVariables="false"/>

@@ -125,7 +125,7 @@ func TestAnHTTPRailValidatesAPaybill(t *testing.T) {
 		ask("validations", payment+unpriced, incomingKey)
 		id := h.accepted(ask("incoming", payment+`,"amount":{"amount":"5","currency":"KES"}}`, incomingKey))
 		h.await(id, "COMMITTED")
-		// The second validation tells whether the report names a known account, for its comparison with credited rows.
+		// The second validation checks whether the report names a known account, for its comparison with credited rows.
 		for _, route := range []string{"accounts/1001", "validations", "validations", "postings"} {
 			if got, want := <-named, "/loans/"+route+" "+id; got != want {
 				t.Errorf("the adapter got %s, want %s", got, want)

@@ -11,7 +11,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 )
 
-// Inbox takes a message for whoever waits for it; package hub/internal/orders/inbox is one. It returns when the message is in the log.
+// Inbox takes a message for a waiting instance; package hub/internal/orders/inbox is one. It returns when the message is in the log.
 type Inbox interface {
 	Receive(ctx context.Context, in contract.Inbound) (contract.Receipt, error)
 }
