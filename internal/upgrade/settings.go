@@ -8,6 +8,7 @@ import (
 // RetiredSetting is a key that an earlier release had. A file, a variable or stored settings may still give it the value that is now
 // the only behaviour.
 type RetiredSetting struct {
+	// Value is empty if the accepted one depends on other settings, and the loader compares it.
 	Key, Value string
 	// Otherwise tells a site with any other value what to change.
 	Otherwise string
@@ -15,6 +16,9 @@ type RetiredSetting struct {
 
 // DefaultFlows is the retired choice between flows with and without legs.
 const DefaultFlows = "hub.defaultFlows"
+
+// PreviousStore is the retired place of the store that a recovery reads.
+const PreviousStore = "operations.previousStore"
 
 // RetiredSettings are those of a node.
 var RetiredSettings = []RetiredSetting{
@@ -27,6 +31,9 @@ var RetiredSettings = []RetiredSetting{
 	{"hub.secretReferences", "strict", "config apply accepts {{secrets.NAME}} only in secrets, user names and URLs. Remove the key"},
 	{"connectors.http.likeCamunda", "true", "a REST task works as in Camunda, and sets only the variables that it maps. " + retest},
 	{"connectors.http.checkTokenHosts", "true", "connectors.http.hosts applies to OAuth token endpoints too. List them, and remove the key"},
+	{"gateway.security.moneyJobs", "named", "a worker gets only the money jobs that its jobTypes name. Remove the key"},
+	{"gateway.security.paymentStarts", "hub", "starting a process that can pay needs the role channel. Remove the key"},
+	{Key: PreviousStore},
 }
 
 // RetiredTenantSettings are those of an entry of hub.tenants. A key leads through lists, so rails.X is in each rail.
@@ -36,6 +43,10 @@ var RetiredTenantSettings = []RetiredSetting{
 	{"checks.knownPayers", "true", "a scheduled payment or a batch's row fails if its payer has no account at the acceptance. Remove the key"},
 	{"checks.authorizedStarts", "true", "hub.transfer.start needs a grant, a checked refund or a payer's consent. " + grant},
 	{"checks.recordedConsent", "true", "only a consent that the hub has recorded counts. " + grant},
+	{"checks.ledgerRestarts", "true", "payments wait after a restart of the ledger's database until its books are verified. Remove the key"},
+	{"partialRefunds", "true", "a payment can have several refunds, up to its amount. Remove the key"},
+	{"reconciliation.compareSuspense", "true", "a reconciliation compares each suspense account with its open items. Remove the key"},
+	{"mojaloop.ownCustomersFirst", "true", "a payee without an institution is first looked up among the own customers. Remove the key"},
 	{"duplicateBatches", "hold", "a batch that repeats a recent row waits for an approver. Remove the key"},
 	{"rails.holdReportsLikeRows", "true", "a report that resembles a credited row of a statement waits for an operator. Remove the key"},
 }
@@ -51,7 +62,7 @@ func (r RetiredSetting) Check(value any) error {
 	if isOn, err := strconv.ParseBool(text); err == nil { // A switch also accepted 1 and TRUE.
 		text = strconv.FormatBool(isOn)
 	}
-	if value == nil || text == "" || text == r.Value {
+	if value == nil || text == "" || text == r.Value || r.Value == "" {
 		return nil
 	}
 	return fmt.Errorf("%s is gone, and %s", r.Key, r.Otherwise)

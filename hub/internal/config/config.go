@@ -174,11 +174,6 @@ type Security struct {
 	// GRPCRateLimit is RateLimit for grpc.listen.
 	GRPCRateLimit int `koanf:"grpcRateLimit"`
 
-	// MoneyJobs is "named" if only a hub, or a worker whose jobTypes name them, may work on money jobs.
-	MoneyJobs string `koanf:"moneyJobs"`
-	// PaymentStarts is "hub" if no other caller may start a process that can pay.
-	PaymentStarts string `koanf:"paymentStarts"`
-
 	OIDC  OIDC          `koanf:"oidc"`
 	Roles []RoleBinding `koanf:"roles"`
 	// APIKeys and CRL are files: hashed API keys, and certificate revocation lists.
@@ -214,6 +209,8 @@ type Connectors struct {
 	HTTP    REST    `koanf:"http"`
 	Mail    Mail    `koanf:"mail"`
 	Webhook Webhook `koanf:"webhook"`
+	// PlaintextHosts are the counterparts that have no TLS.
+	PlaintextHosts []string `koanf:"plaintextHosts"`
 	// Disabled are the job types that this process leaves to other workers.
 	Disabled []string `koanf:"disabled"`
 	// Custom configures the connectors of a custom binary.
@@ -268,8 +265,8 @@ type Operations struct {
 	// FourEyes are the kinds of actions that a second person has to agree to within ApprovalTime.
 	FourEyes     []string      `koanf:"fourEyes"`
 	ApprovalTime time.Duration `koanf:"approvalTime"`
-	// PreviousStore is the store from before a restore, which a recovery reads.
-	PreviousStore string `koanf:"previousStore"`
+	// PreviousStore is the store from before a restore, which a recovery reads. It follows from Store.
+	PreviousStore string `koanf:"-"`
 	Notify        Notify `koanf:"notify"`
 }
 

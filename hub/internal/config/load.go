@@ -57,9 +57,10 @@ type Sources struct {
 type Loaded struct {
 	Config
 	IsDrill bool
-	// Retired is true for each retired key that a source gives its accepted value.
-	Retired map[string]bool
-	// Outdated says, by tenant, which retired keys have a value that no longer holds. Only stored settings can have any.
+	// Retired has the accepted value of each retired key that a source gives one.
+	Retired map[string]string
+	// Outdated has the tenants whose settings an earlier release accepted and this one does not, with the lines to change. Only stored
+	// settings can have any.
 	Outdated map[string]error
 
 	values     map[string]any
@@ -75,7 +76,7 @@ type Loaded struct {
 // the configuration in force. The error lists everything that is wrong, one line each.
 func Load(sources Sources) (*Loaded, error) {
 	loaded := &Loaded{values: map[string]any{}, origin: map[string]string{}, simulators: sources.Simulators, accountSystems: sources.AccountSystems}
-	loaded.Retired = map[string]bool{}
+	loaded.Retired = map[string]string{}
 	var wrong []error
 	for _, read := range []func(Sources) (layer, []error){defaults, file, zeebeEnvironment, environment, flags} {
 		found, errs := read(sources)
@@ -90,7 +91,7 @@ func Load(sources Sources) (*Loaded, error) {
 			case retired.Check(value) != nil:
 				wrong = append(wrong, fmt.Errorf("%s: %w", v.origin, retired.Check(value)))
 			default:
-				loaded.Retired[retired.Key] = value != ""
+				loaded.Retired[retired.Key] = fmt.Sprint(value)
 			}
 		}
 	}
@@ -116,13 +117,18 @@ func (l *Loaded) decode() error {
 	if err := k.Load(confmap.Provider(values, "."), nil); err != nil {
 		return fmt.Errorf("configuration: %w", err)
 	}
-	return k.UnmarshalWithConf("", &l.Config, koanf.UnmarshalConf{Tag: "koanf", DecoderConfig: &mapstructure.DecoderConfig{
+	err := k.UnmarshalWithConf("", &l.Config, koanf.UnmarshalConf{Tag: "koanf", DecoderConfig: &mapstructure.DecoderConfig{
 		Result: &l.Config, TagName: "koanf", ErrorUnused: true,
 		// For values inside of lists, such as those of a tenant.
 		DecodeHook: mapstructure.ComposeDecodeHookFunc(
 			mapstructure.StringToTimeDurationHookFunc(), scalarValue, l.customAccountSystem, customRail, grantEnd,
 		),
 	}})
+	if err != nil {
+		return err
+	}
+	l.findUnsafeTenants()
+	return l.derivePreviousStore()
 }
 
 // value is one setting as one source gives it.

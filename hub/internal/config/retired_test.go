@@ -16,7 +16,7 @@ func TestARetiredKeyLoadsOnlyWithTheValueThatRemains(t *testing.T) {
 		}
 		for _, sources := range []Sources{{File: file}, {Environ: []string{"PAYHUB_HUB_DEFAULT_FLOWS=" + value}}} {
 			switch loaded, err := Load(sources); {
-			case want == "" && (err != nil || !loaded.Retired["hub.defaultFlows"]):
+			case want == "" && (err != nil || loaded.Retired["hub.defaultFlows"] == ""):
 				t.Errorf("%s in %+v is not accepted: %v", value, sources, err)
 			case want != "" && (err == nil || !strings.Contains(err.Error(), want)):
 				t.Errorf("%s in %+v: %v, want the line to add", value, sources, err)

@@ -36,8 +36,6 @@ type Mojaloop struct {
 	OAuth OAuth `koanf:"oauth"`
 	// Reserve responds to a transfer with RESERVED instead of COMMITTED. The default is true in flows with legs, and false in others.
 	Reserve *bool `koanf:"reserve"`
-	// OwnCustomersFirst looks a payee up at the tenant's account system before the scheme, if the payment names no institution.
-	OwnCustomersFirst bool `koanf:"ownCustomersFirst"`
 	// MaxFeePercent is the highest fee that a payee's DFSP may add to a RECEIVE amount, in percent of it; 0 is 10.
 	MaxFeePercent int `koanf:"maxFeePercent" setting:"public"`
 	// FXProviders are the participants that convert currencies, in order of preference; without a match the switch is queried for one.

@@ -41,8 +41,6 @@ type Tenant struct {
 	LatePolicy string `koanf:"latePolicy" setting:"public"`
 	// Country, such as KE, gives national phone numbers in CSV and xlsx batches their calling code: 0712000112 is read as 254712000112.
 	Country string `koanf:"country" setting:"public"`
-	// PartialRefunds allows several refunds of a payment, up to its amount. By default a payment has one refund.
-	PartialRefunds bool `koanf:"partialRefunds"`
 	// Times overrides the flows' timeouts for all payments of the tenant.
 	Times Times `koanf:"times"`
 	// AccountSystem holds the accounts of the tenant's customers.
@@ -79,103 +77,6 @@ type Tenant struct {
 	Callbacks Callbacks `koanf:"callbacks" setting:"public"`
 	// Reconciliation sets the time zone of its days and its daily run.
 	Reconciliation Reconciliation `koanf:"reconciliation" setting:"public"`
-}
-
-// Fees are a tenant's rules for fees.
-type Fees struct {
-	// Accounts maps currencies to the accounts that fees are credited to, e.g. USD: fees-usd. Other currencies use hooks.payer.feeAccount.
-	Accounts map[string]string `koanf:"accounts"`
-	// Rounding rounds a fee to its currency's minor unit: half-up (the default), half-even, up or down.
-	Rounding string `koanf:"rounding"`
-	// Refundable lets a refund that another tenant makes with returnFees debit this tenant's fee accounts.
-	Refundable bool `koanf:"refundable"`
-	// RefundableByLimitedKeys lets a key that is limited to accounts refund with returnFees, which debits the tenant's fee accounts.
-	RefundableByLimitedKeys bool `koanf:"refundableByLimitedKeys"`
-	// MaxPercent rejects a payment whose fees exceed this share of its amount, from 1 to 100. By default there is no bound.
-	MaxPercent int `koanf:"maxPercent"`
-	// MaxFlat maps currencies to a bound that applies where it is higher than that of maxPercent, e.g. USD: "5.00".
-	MaxFlat map[string]string `koanf:"maxFlat"`
-}
-
-// Checks are a tenant's guards against mistakes in flows and hooks, and against a ledger that was set back.
-type Checks struct {
-	// LedgerRestarts lets payments wait after a restart of the built-in ledger's PostgreSQL until the ledger has been compared with the
-	// operations store. By default they wait for at most 20 seconds, and can then spend debits again that the ledger has lost.
-	LedgerRestarts bool `koanf:"ledgerRestarts"`
-	// ExchangeRates bound the rates of the exchanges that flows add. Any other exchange is rejected.
-	ExchangeRates []RateBand `koanf:"exchangeRates"`
-}
-
-// RateBand bounds the rate between two currencies.
-type RateBand struct {
-	// From is the payer's currency.
-	From string `koanf:"from"`
-	// To is the payee's currency.
-	To string `koanf:"to"`
-	// Min is the least that one unit of the payer's currency buys, e.g. "120".
-	Min string `koanf:"min"`
-	// Max is the most that it buys, e.g. "140".
-	Max string `koanf:"max"`
-}
-
-// Hooks are a tenant's bindings for screening, fees and limits, and notification.
-type Hooks struct {
-	// Payer applies to the payments of its customers.
-	Payer RoleHooks `koanf:"payer"`
-	// Payee applies to the payments to its customers.
-	Payee RoleHooks `koanf:"payee"`
-	// Flows lists the custom flows that run the hooks. A payment with a screening or fees hook is rejected in any other custom flow.
-	Flows []string `koanf:"flows"`
-}
-
-// RoleHooks are the hooks of one side of a payment.
-type RoleHooks struct {
-	// Screening allows or rejects a payment before money is held.
-	Screening Binding `koanf:"screening"`
-	// Fees applies limits and sets a fee.
-	Fees Binding `koanf:"fees"`
-	// Notification is a process that is started with a payment's outcome.
-	Notification Binding `koanf:"notification"`
-	// FeeAccount is the account in the payer's account system that fees are credited to.
-	FeeAccount string `koanf:"feeAccount"`
-}
-
-// Binding names a process or a decision.
-type Binding struct {
-	// Process is the id of a BPMN process.
-	Process string `koanf:"process"`
-	// Decision is the id of a DMN decision.
-	Decision string `koanf:"decision"`
-}
-
-// Reconciliation configures the comparison of a tenant's payments with its books.
-type Reconciliation struct {
-	// TimeZone is that of its business days, such as Africa/Nairobi; the default is accountSystem.timeZone, or UTC.
-	TimeZone string `koanf:"timeZone"`
-	// Daily is the time of day, such as 02:00, at which the previous day is reconciled; empty turns the schedule off.
-	Daily string `koanf:"daily"`
-	// AccountCodes maps accounts of the day's journal, such as rail:mpesa or provider-charges:mpesa, to those of your general ledger.
-	AccountCodes map[string]string `koanf:"accountCodes"`
-	// AccountRules post some of a provider's charges and transfers, such as tax or interest, to ledger accounts of their own.
-	AccountRules []AccountRule `koanf:"accountRules"`
-	// MaxExplained bounds the rows of a statement that their type alone explains.
-	MaxExplained MaxExplained `koanf:"maxExplained"`
-	// MaxExplainedPerDay bounds the sum of those rows for one day and rail. What it does not list has no such bound.
-	MaxExplainedPerDay MaxExplained `koanf:"maxExplainedPerDay"`
-	// CompareSuspense compares the balance of each suspense account with its open items. The accounts must have no other use.
-	CompareSuspense bool `koanf:"compareSuspense"`
-}
-
-// validate checks the settings of a tenant.
-func (r Reconciliation) validate(tenant string, refuse func(key, format string, args ...any)) {
-	r.MaxExplained.validate(tenant, "maxExplained", refuse)
-	r.MaxExplainedPerDay.validate(tenant, "maxExplainedPerDay", refuse)
-	if _, err := time.LoadLocation(r.TimeZone); err != nil {
-		refuse("hub.tenants", "has a tenant %q whose reconciliation.timeZone is %q: must be a time zone such as Africa/Nairobi", tenant, r.TimeZone)
-	}
-	if at, err := time.Parse("15:04", r.Daily); r.Daily != "" && (err != nil || at.Format("15:04") != r.Daily) {
-		refuse("hub.tenants", `has a tenant %q whose reconciliation.daily is %q: must be a time of day such as "02:00"`, tenant, r.Daily)
-	}
 }
 
 // Times are how long a tenant's payments wait. Each becomes the variable of its name; 0 leaves the flow's own limit.

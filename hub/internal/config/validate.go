@@ -157,12 +157,6 @@ func (l *Loaded) validateChoices(refuse func(key, format string, args ...any)) {
 	for _, role := range l.Roles {
 		oneOf("roles", role, "engine", "gateway", "hub", "connectors")
 	}
-	if jobs := l.Gateway.Security.MoneyJobs; jobs != "" && jobs != "named" {
-		refuse("gateway.security.moneyJobs", "is %q: must be named or empty", jobs)
-	}
-	if starts := l.Gateway.Security.PaymentStarts; starts != "" && starts != "hub" {
-		refuse("gateway.security.paymentStarts", "is %q: must be hub or empty", starts)
-	}
 	store := l.Operations.Store
 	if store != "sqlite" && store != "none" && !strings.HasPrefix(store, "postgres://") {
 		refuse("operations.store", "is %q: must be sqlite, none or begin with postgres://", maskURL(store))

@@ -59,9 +59,6 @@ func checkDirectStarts(a *access.Control, security config.Security, tenants *ten
 		if isPayment, err = hooks.CheckDirectStart(tenants, s.ProcessID, s.Variables); err != nil {
 			return isPayment, err
 		}
-		if security.PaymentStarts == "" {
-			return isPayment, hooks.CheckWrapper(ctx, tenants, models, started)
-		}
 		return isPayment, denyMoneyStart(ctx, models, started)
 	})
 }

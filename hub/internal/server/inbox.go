@@ -62,8 +62,8 @@ func startInbox(h *Host) (*inbox.Inbox, error) {
 	callbacks.Register(h.listeners.routes)
 	runSubmissions(h, callbacks)
 	box.Register(h.listeners.routes)
-	denied := guard.RecordMessages()            // the inbox publishes with the hub's own role
-	if h.Gateway.Security.PaymentStarts != "" { // a consent or a decision starts a payment too
+	denied := guard.RecordMessages()       // the inbox publishes with the hub's own role
+	if h.Gateway.Security.Mode != "none" { // a consent or a decision starts a payment too
 		denied = append(denied, contract.OperatorMessages()...)
 		denied = append(denied, contract.MessagePayerConsent)
 	}

@@ -58,7 +58,7 @@ func auditLedgers(h *Host, store *ops.Store) error {
 			}
 			return source.FindLost(ctx, since)
 		}
-		h.onActive(func() { witness.AuditWith(findLost, t.Checks.LedgerRestarts) })
+		h.onActive(func() { witness.AuditWith(findLost, true) })
 	}
 	return nil
 }

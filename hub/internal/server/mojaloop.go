@@ -36,9 +36,6 @@ func openMojaloop(h *Host, tenants []config.Tenant) (Scheme, error) {
 	mux := http.NewServeMux()
 	for _, t := range tenants {
 		if p := all[t.ID]; p != nil {
-			if !hasAccountSystems(h) && t.Mojaloop.OwnCustomersFirst {
-				return Scheme{}, tenantFailure(t.ID, errors.New("mojaloop.ownCustomersFirst needs the role connectors beside the role hub"))
-			}
 			server := schemeServer(t, p, h.starter, h.Inbox)
 			if err := serveSchemeRail(h, t, server); err != nil {
 				return Scheme{}, err

@@ -39,9 +39,6 @@ func ownCustomers(h *Host) func(context.Context, string, contract.Party, string)
 		if payee.FSP != "" {
 			return payee.FSP == t.ID || payee.FSP == fspIDOf(t), nil
 		}
-		if !t.Mojaloop.OwnCustomersFirst {
-			return false, nil
-		}
 		system, open := accountSystemOfTenant(h, tenantID)
 		if !open {
 			return false, unknown

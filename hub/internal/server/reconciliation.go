@@ -84,9 +84,6 @@ func partitionCount(client *sdk.Client) func(context.Context) (int, error) {
 }
 
 func comparedSuspense(t config.Tenant) map[string]string {
-	if !t.Reconciliation.CompareSuspense {
-		return nil
-	}
 	return t.SuspenseAccounts
 }
 

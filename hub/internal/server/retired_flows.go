@@ -36,7 +36,7 @@ func requireBinding(h *Host) func(context.Context, tenant.Tenant, string) error 
 	isUnserved := func(t config.Tenant) bool { return t.AccountSystem.Kind == "" && t.AccountSystem.URL == "" }
 	hasUnserved := slices.ContainsFunc(h.Hub.Tenants, isUnserved)
 	check := func(ctx context.Context, t tenant.Tenant, purpose string) error {
-		d := upgrade.FormerDefault{Tenant: t.ID, Scheme: t.Scheme, Purpose: purpose, ChoseLegs: h.Retired[upgrade.DefaultFlows]}
+		d := upgrade.FormerDefault{Tenant: t.ID, Scheme: t.Scheme, Purpose: purpose, ChoseLegs: h.Retired[upgrade.DefaultFlows] != ""}
 		d.Flow, d.Instead = formerDefault(t, purpose)
 		d.ByRoles = !hasAccountSystems(h) && (hasUnserved || t.Scheme == tenant.SchemeMojaloop)
 		switch flow, _ := t.FlowFor(purpose); {

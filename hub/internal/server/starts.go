@@ -20,12 +20,9 @@ func serveStarts(h *Host, models *deployed.Models) error {
 	if err != nil {
 		return failed("start", "hub.tenants: "+err.Error(), "")
 	}
-	security := h.Gateway.Security
-	isSecured := security.Mode != "" && security.Mode != "none"
 	service := &starts.Service{
 		Client: h.Client, Orders: h.intake, Grants: grants, Models: models, Retention: h.Engine.Idempotency.Retention,
 		Counter: newGrantCounter(h), Screen: newScreener(h).Screen,
-		OpenGateway: isSecured && (security.PaymentStarts != "hub" || security.MoneyJobs != "named"),
 	}
 	requests := request.Handlers(h.starter, h.intake.Tenants, h.intake.Archive, service)
 	h.workers.serve("requests", slices.Concat(requests, service.Handlers(), []sdk.Handler{asks.Handler(h.Client)}))

@@ -92,7 +92,7 @@ func policy(c *config.Config, dev bool) (*auth.Policy, error) {
 	s := c.Gateway.Security
 	p := &auth.Policy{
 		Strict: s.Mode == "oidc" || len(s.Roles) > 0 || s.APIKeys != "", Dev: dev,
-		NamedMoneyJobs: s.MoneyJobs == "named", ReservedKeys: s.PaymentStarts != "",
+		NamedMoneyJobs: true, ReservedKeys: true,
 		Lists: auth.Lists{Engine: s.Engine, Operators: c.Operations.Operators, Connectors: c.Connectors.Clients, Clients: map[string][]string{}},
 		// A gateway without a hub has no operations API, and its operators are remote hubs.
 		FourEyes: c.HasRole("hub") && len(c.Operations.FourEyes) > 0,
@@ -240,5 +240,5 @@ func (a *Control) OwnCredentials() ([]sdk.ClientOption, error) {
 // hidesHubRole reports whether the listeners' certificate lacks the role hub. Anyone who can read its key could otherwise move
 // money with no approval and no access record.
 func hidesHubRole(s config.Security) bool {
-	return s.Mode == "oidc" || s.Mode == "mtls" && s.MoneyJobs == "named"
+	return s.Mode == "oidc" || s.Mode == "mtls"
 }

@@ -137,13 +137,6 @@ func (e *examination) ledgers() {
 				"The database of the ledger of %q replicates asynchronously, so a failover can lose postings of committed payments.", l.Tenant)
 		}
 	}
-	for _, t := range e.Config.Hub.Tenants {
-		isOnServer := slices.ContainsFunc(e.Ledgers, func(l Ledger) bool { return l.Tenant == t.ID })
-		if isOnServer && !t.Checks.LedgerRestarts {
-			e.find("ledger-restarts", Warning, "Set the tenant's checks.ledgerRestarts.",
-				"If the database of the ledger of %q is set back while a node and the operations store are down, lost debits can be spent.", t.ID)
-		}
-	}
 }
 
 func (e *examination) tenants() {
@@ -152,7 +145,7 @@ func (e *examination) tenants() {
 	}
 	for _, t := range e.Config.Hub.Tenants {
 		if t.Scheme == tenant.SchemeMojaloop && t.DefaultPayee == t.ID {
-			e.find("default-payee", Warning, "Remove the tenant's defaultPayee, and set mojaloop.ownCustomersFirst.",
+			e.find("default-payee", Warning, "Remove the tenant's defaultPayee.",
 				"The tenant %q is its own default payee, so a payment that names no DFSP never reaches its Mojaloop scheme.", t.ID)
 		}
 		if t.Reconciliation.Daily == "" {

@@ -33,20 +33,6 @@ func (e *examination) access() {
 
 // authority finds the ways in which money can move that was not meant to.
 func (e *examination) authority() {
-	if s := e.Config.Gateway.Security; s.Mode != "none" && s.MoneyJobs != "named" {
-		e.find("money-jobs", Warning, "Name the money jobs of your connectors in their jobTypes. Then set gateway.security.moneyJobs to named.",
-			"Any worker can report that money has moved.")
-	}
-	for _, t := range e.Config.Hub.Tenants {
-		if t.Fees.MaxPercent == 0 && len(t.Fees.MaxFlat) == 0 {
-			e.find("unbounded-fees", Warning, "Set the tenant's fees.maxPercent, and fees.maxFlat if it has flat fees.",
-				"A mistake in a flow or a tariff of tenant %q can charge a fee of any size.", t.ID)
-		}
-		if t.Scheme == "mojaloop" && !t.Mojaloop.OwnCustomersFirst {
-			e.find("own-customers", Warning, "Set the tenant's mojaloop.ownCustomersFirst.",
-				"Tenant %q sends payments between its own customers to the switch, which rejects them by default.", t.ID)
-		}
-	}
 	if e.HasOtherLog {
 		e.find("recovery", Error, "Shut all nodes down and restore, or see \"An engine that was set back\" in docs/guides/operate/backup.md.",
 			"The hub is stopped, because its stores have records that its engine lacks. The nodes began empty, or their data was set back.")
@@ -115,10 +101,6 @@ func (e *examination) masking() {
 	if m.Mode == "off" {
 		e.find("masking", Warning, "Set mask.mode to on, and mask: false only on the exporters that need clear data.",
 			"Exporters write personal data in clear by default.")
-	}
-	if !slices.Contains(m.Fields, "unlisted") {
-		e.find("masking", Warning, "Set mask.fields to [usual, unlisted].",
-			"Masking goes by a list of field names, so personal data that a flow copies into another variable is exported in clear.")
 	}
 }
 

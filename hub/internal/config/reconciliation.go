@@ -1,0 +1,31 @@
+package config
+
+import "time"
+
+// Reconciliation configures the comparison of a tenant's payments with its books.
+type Reconciliation struct {
+	// TimeZone is that of its business days, such as Africa/Nairobi; the default is accountSystem.timeZone, or UTC.
+	TimeZone string `koanf:"timeZone"`
+	// Daily is the time of day, such as 02:00, at which the previous day is reconciled; empty turns the schedule off.
+	Daily string `koanf:"daily"`
+	// AccountCodes maps accounts of the day's journal, such as rail:mpesa or provider-charges:mpesa, to those of your general ledger.
+	AccountCodes map[string]string `koanf:"accountCodes"`
+	// AccountRules post some of a provider's charges and transfers, such as tax or interest, to ledger accounts of their own.
+	AccountRules []AccountRule `koanf:"accountRules"`
+	// MaxExplained bounds the rows of a statement that their type alone explains.
+	MaxExplained MaxExplained `koanf:"maxExplained"`
+	// MaxExplainedPerDay bounds the sum of those rows for one day and rail. What it does not list has no such bound.
+	MaxExplainedPerDay MaxExplained `koanf:"maxExplainedPerDay"`
+}
+
+// validate checks the settings of a tenant.
+func (r Reconciliation) validate(tenant string, refuse func(key, format string, args ...any)) {
+	r.MaxExplained.validate(tenant, "maxExplained", refuse)
+	r.MaxExplainedPerDay.validate(tenant, "maxExplainedPerDay", refuse)
+	if _, err := time.LoadLocation(r.TimeZone); err != nil {
+		refuse("hub.tenants", "has a tenant %q whose reconciliation.timeZone is %q: must be a time zone such as Africa/Nairobi", tenant, r.TimeZone)
+	}
+	if at, err := time.Parse("15:04", r.Daily); r.Daily != "" && (err != nil || at.Format("15:04") != r.Daily) {
+		refuse("hub.tenants", `has a tenant %q whose reconciliation.daily is %q: must be a time of day such as "02:00"`, tenant, r.Daily)
+	}
+}
