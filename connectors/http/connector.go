@@ -27,7 +27,7 @@ const (
 
 // Options say how requests leave.
 type Options struct {
-	// Hosts are the only hosts that are called, also for tokens; *.example.com for all below. Empty is every host that a model names.
+	// Hosts are the only hosts that are called, also for tokens; *.example.com for all below, and * for every host.
 	Hosts []string
 	// TLS is how hosts are connected to that want a certificate (mTLS), or whose own is of no public authority, by host name.
 	TLS map[string]*tls.Config
@@ -109,14 +109,11 @@ func (c *caller) allowed(host string) bool { return Options{Hosts: c.hosts}.Allo
 
 // Allows reports whether a host may be called.
 func (o Options) Allows(host string) bool {
-	if len(o.Hosts) == 0 {
-		return true
-	}
 	host = strings.TrimSuffix(strings.ToLower(host), ".")
 	return slices.ContainsFunc(o.Hosts, func(listed string) bool {
 		if below, wild := strings.CutPrefix(listed, "*."); wild {
 			return strings.HasSuffix(host, "."+strings.ToLower(below)) && net.ParseIP(host) == nil
 		}
-		return strings.EqualFold(listed, host)
+		return listed == "*" || strings.EqualFold(listed, host)
 	})
 }

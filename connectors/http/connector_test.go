@@ -77,8 +77,13 @@ func (s *service) requests() []string {
 }
 
 // call has one job done and gives how it ended.
+var loopback = []string{"127.0.0.1"}
+
 func call(t *testing.T, o http.Options, variables string, headers ...string) sdktest.End {
 	t.Helper()
+	if o.Hosts == nil {
+		o.Hosts = loopback
+	}
 	gateway, client := sdktest.NewGateway(t)
 	secrets := secret.Func(func(_ context.Context, name string) (string, error) {
 		if name == "TOKEN" {
@@ -248,7 +253,7 @@ func TestTokensAreKeptAndReplaced(t *testing.T) {
 		return true
 	}
 	gateway, client := sdktest.NewGateway(t)
-	defer sdktest.Run(t, client, http.Handlers(http.Options{})...)()
+	defer sdktest.Run(t, client, http.Handlers(http.Options{Hosts: loopback})...)()
 	job := func() sdktest.End {
 		return gateway.Await(t, gateway.Add(&gatewaypb.ActivatedJob{Type: http.JobTypeCamunda, Retries: 3, Variables: `{"url":"` + s.URL + `/x","authentication":{"type":"oauth-client-credentials-flow",` +
 			`"oauthTokenEndpoint":"` + s.URL + `/token","clientId":"me","clientSecret":"mine"}}`}), "completed", "waiting", "incident")
@@ -270,7 +275,7 @@ func TestTokensAreKeptAndReplaced(t *testing.T) {
 func TestLimitsAreThoseOfAnInstitution(t *testing.T) {
 	s := newService(t)
 	gateway, client := sdktest.NewGateway(t)
-	defer sdktest.Run(t, client, http.Handlers(http.Options{Limits: limit.Limits{PerSecond: 0.001, Burst: 1}})...)()
+	defer sdktest.Run(t, client, http.Handlers(http.Options{Hosts: loopback, Limits: limit.Limits{PerSecond: 0.001, Burst: 1}})...)()
 	for _, c := range []struct{ institution, state string }{{"greenbank", "completed"}, {"greenbank", "waiting"}, {"bluebank", "completed"}} {
 		end := gateway.Await(t, gateway.Add(&gatewaypb.ActivatedJob{
 			Type: http.JobType, Retries: 3, TenantId: "<default>", Variables: `{"url":"` + s.URL + `","tenantId":"` + c.institution + `"}`,

@@ -25,7 +25,8 @@ import (
 
 // hasty serves http.request without long pauses between attempts.
 func hasty() sdk.Handler {
-	return http.Handlers(http.Options{})[0].With(sdk.RetryBackoff(sdk.Backoff{Min: time.Millisecond, Max: time.Millisecond, Factor: 1}))
+	return http.Handlers(http.Options{Hosts: loopback})[0].
+		With(sdk.RetryBackoff(sdk.Backoff{Min: time.Millisecond, Max: time.Millisecond, Factor: 1}))
 }
 
 // add makes a job whose key is 1-2; in its variables $ is the service's address.
@@ -258,7 +259,7 @@ func TestAWorkerThatLostItsLeaseDoesNotSend(t *testing.T) {
 		return response, err
 	})
 	g, client := withClaims(t)
-	stop := sdktest.Run(t, client, http.Handlers(http.Options{Transport: transport})[0])
+	stop := sdktest.Run(t, client, http.Handlers(http.Options{Hosts: []string{"*"}, Transport: transport})[0])
 	job := s.add(g, `{"method":"POST","url":"$/pay","statusRequest":{"url":"$/status/{{key}}"}}`, "")
 	<-stalled
 	g.Expire(job)

@@ -19,6 +19,8 @@ type Options struct {
 	Mail Mail
 	// WebhookKey signs webhooks (HMAC-SHA256), at least 32 bytes; without it there are no webhooks.
 	WebhookKey []byte
+	// Hosts are those that a task's webhook may call, as for a REST task.
+	Hosts []string
 	// Transport is what webhooks go out by; nil is net/http's.
 	Transport nethttp.RoundTripper
 	// Limits are those of each webhook host for each institution; the zero value is none.
@@ -47,7 +49,7 @@ func Handlers(o Options) []sdk.Handler {
 		handlers = append(handlers, email(o.Mail))
 	}
 	if len(o.WebhookKey) > 0 {
-		handlers = append(handlers, webhook(o.webhooks(), o.WebhookKey, o.now))
+		handlers = append(handlers, webhook(o))
 	}
 	return handlers
 }

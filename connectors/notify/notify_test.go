@@ -15,6 +15,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"github.com/payhub/payhub/connectors/http"
 	"github.com/payhub/payhub/connectors/notify"
 	"github.com/payhub/payhub/connectors/sdktest"
 	"github.com/payhub/payhub/engine/gatewaypb"
@@ -48,7 +49,7 @@ func TestWebhooksAreSigned(t *testing.T) {
 		w.WriteHeader(status)
 	}))
 	defer receiver.Close()
-	o := notify.Options{WebhookKey: key, Now: func() time.Time { return at }}
+	o := notify.Options{WebhookKey: key, Hosts: []string{"127.0.0.1"}, Now: func() time.Time { return at }}
 	variables := `{"url":"` + receiver.URL + `","event":"payment.committed","data":{"amount":"10.50"}}`
 	for answer, want := range map[int]string{204: "completed", 410: "error", 500: "waiting", 429: "waiting", 302: "waiting"} {
 		status = answer
@@ -62,6 +63,10 @@ func TestWebhooksAreSigned(t *testing.T) {
 	}
 	if end := perform(t, o, notify.JobWebhook, `{"url":"http://example.com/x","event":"e"}`); end.State != "error" {
 		t.Errorf("a webhook without TLS: %+v", end)
+	}
+	o.Hosts, status = nil, nethttp.StatusNoContent
+	if end := perform(t, o, notify.JobWebhook, variables); end.Code != http.CodeForbidden {
+		t.Errorf("a webhook to a host that is not listed: %+v", end)
 	}
 }
 

@@ -15,6 +15,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/payhub/payhub/connectors/http"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/connectors/sdk/limit"
 )
@@ -38,20 +39,26 @@ type Webhook struct {
 }
 
 // webhook makes the handler of JobWebhook. A receiver knows a repeat by its id, so a lost answer is no reason not to repeat.
-func webhook(client *nethttp.Client, key []byte, now func() time.Time) sdk.Handler {
+func webhook(o Options) sdk.Handler {
+	client := o.webhooks()
 	return sdk.HandleWith(JobWebhook, sdk.Handling[Webhook, Sent]{
 		Do: func(ctx context.Context, job sdk.Job[Webhook]) sdk.Outcome[Sent] {
 			ctx, cancel := context.WithTimeout(limit.ForTenant(ctx, job.Institution), 20*time.Second)
 			defer cancel()
-			r, err := post(ctx, job.Variables.URL, job.IdempotencyKey, job.Variables.Event, job.Variables.Data, key, now())
+			r, err := post(ctx, job.Variables.URL, job.IdempotencyKey, job.Variables.Event, job.Variables.Data, o.WebhookKey, o.now())
 			if err != nil {
 				return sdk.Fatal[Sent](err)
 			}
-			return deliver(client, r, now)
+			if !(http.Options{Hosts: o.Hosts}).Allows(r.URL.Hostname()) {
+				return sdk.Rejected[Sent](http.CodeForbidden, "connectors.http.hosts does not list the host")
+			}
+			return deliver(client, r, o.now)
 		},
 	}, sdk.Describe(sdk.Description{
 		Title: "Call a webhook", Text: "Posts one signed event, at least once. Receivers deduplicate by the header " + HeaderEvent + ".",
-		Errors: []sdk.ErrorCode{{Code: "400 to 499", Meaning: "the receiver rejected the event"}},
+		Errors: []sdk.ErrorCode{
+			{Code: "400 to 499", Meaning: "the receiver rejected the event"}, {Code: http.CodeForbidden, Meaning: "the host is not allowed"},
+		},
 	}))
 }
 

@@ -54,7 +54,7 @@ func TestDecisionsMatchTheReferenceModel(t *testing.T) {
 	slices.Sort(actions)
 	tenants, allowed := []string{"green", "greenbank", "blue"}, 0
 	for i := range 10_000 {
-		policy, groups := &Policy{Strict: true}, some("a", "b", "c")
+		policy, groups := &Policy{}, some("a", "b", "c")
 		var held []Assignment
 		for range 6 {
 			b := Binding{Assignment: Assignment{Role: Roles()[random.IntN(len(roles))]}, Groups: some("a", "b", "c", "d")}
@@ -91,38 +91,24 @@ func TestDecisionsMatchTheReferenceModel(t *testing.T) {
 	}
 }
 
-func TestCertificateListsWithoutRoles(t *testing.T) {
-	clients := map[string][]string{"green": {"shop", "till"}, "open": nil}
-	empty := Policy{Lists: Lists{Clients: clients}}
-	open := Policy{Lists: Lists{Operators: []string{"ada"}, Connectors: []string{"rail"}, Clients: clients}}
-	named, careful, strict := open, open, open
-	named.Lists.Engine, careful.FourEyes, strict.Strict = []string{"worker", "till"}, true, true
-	policies := map[string]Policy{"empty": empty, "open": open, "named": named, "careful": careful, "strict": strict}
+func TestACertificateHasOnlyWhatAListGrants(t *testing.T) {
+	clients := map[string][]string{"green": {"shop"}, "bare": nil}
+	policies := map[string]Policy{
+		"empty":  {Lists: Lists{Clients: clients}},
+		"listed": {Lists: Lists{Engine: []string{"worker"}, Operators: []string{"ada"}, Connectors: []string{"rail"}, Clients: clients}},
+	}
 	for _, line := range []string{
-		"open worker may start", "open worker may deploy", "open worker cannot publish-decision", "open worker cannot publish-scheme",
-		"open worker cannot read", "open worker cannot query", "open worker cannot administer", "open worker may observe", "open worker cannot deliver",
-		"open rail may deliver", "open shop cannot connect", "open shop may pay green", "open shop may pay open", "open worker cannot pay green",
-		"open shop may read-payments green", "open shop cannot read-payments open",
-		"open ada may publish-decision", "open ada may money", "open ada may approve", "open ada may administer", "open ada may take-jobs",
-		"careful ada cannot publish-decision", "careful ada may publish-scheme", "careful gateway may publish-decision",
-		"named till may start", "named worker may start", "named ada may start", "named gateway may start", "named other cannot connect", "named  cannot connect",
-		"empty other may read", "empty other may administer", "empty other cannot repair", "empty shop cannot administer", "empty shop cannot read-payments open",
-		"strict other cannot connect", "strict other cannot pay open", "strict shop may pay green", "strict ada may approve", "strict ada cannot publish-scheme",
+		"empty other cannot connect", "empty other cannot read", "empty other cannot administer", "empty other cannot observe",
+		"empty other cannot pay bare", "empty shop may pay green", "empty shop cannot pay bare", "empty shop cannot connect",
+		"listed worker may start", "listed worker may deploy", "listed worker cannot start-payments", "listed worker cannot publish-scheme",
+		"listed worker cannot read", "listed rail may deliver", "listed  cannot connect",
+		"listed ada may money", "listed ada may approve", "listed ada may administer", "listed ada cannot publish-decision",
 	} {
 		words := append(strings.Split(line, " "), "")
 		policy := policies[words[0]]
-		if policy.Certificate(words[1], words[1] == "gateway").May(Action(words[3]), Resource{Tenant: words[4]}) != (words[2] == "may") {
+		if policy.Certificate(words[1]).May(Action(words[3]), Resource{Tenant: words[4]}) != (words[2] == "may") {
 			t.Errorf("not true: %s", line)
 		}
-	}
-	for name, want := range map[string]int{"empty": 3, "open": 2, "named": 1, "careful": 3, "strict": 0} {
-		if policy := policies[name]; len(policy.Gaps()) != want {
-			t.Errorf("%s leaves open %q", name, policy.Gaps())
-		}
-	}
-	careful.EngineFourEyes = true
-	if !careful.Certificate("ada", false).Supervised(Start, Resource{}) || careful.Certificate("worker", false).Supervised(Start, Resource{}) {
-		t.Error("with engine in operations.fourEyes, an operator's commands need an approval and a worker's do not")
 	}
 }
 

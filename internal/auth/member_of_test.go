@@ -6,11 +6,11 @@ import (
 )
 
 func TestACertificatesGroupsGrantNoRole(t *testing.T) {
-	p := Policy{Strict: true, Bindings: []Binding{
+	p := Policy{Bindings: []Binding{
 		{Assignment: Assignment{Role: Approver}, Certificates: []string{"grace"}, MemberOf: []string{"reviewers"}},
 		{Assignment: Assignment{Role: Operator}, Certificates: []string{"ada"}, Groups: []string{"reviewers"}},
 	}}
-	grace, ada := p.Certificate("grace", false), p.Certificate("ada", false)
+	grace, ada := p.Certificate("grace"), p.Certificate("ada")
 	if !slices.Equal(grace.Groups, []string{"reviewers"}) || !slices.Equal(grace.Roles, []Role{Approver}) {
 		t.Errorf("grace has the groups %v and the roles %v", grace.Groups, grace.Roles)
 	}

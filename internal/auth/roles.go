@@ -29,6 +29,7 @@ const (
 
 	Deploy          Action = "deploy"           // deploy and delete resources
 	Start           Action = "start"            // start instances, publish messages, broadcast signals
+	StartPayments   Action = "start-payments"   // start a tenant's payment flow past the payment API
 	Modify          Action = "modify"           // cancel, modify and migrate instances, set variables, resolve incidents
 	Inspect         Action = "inspect"          // look an instance up at the engine, evaluate a decision
 	TakeJobs        Action = "take-jobs"        // activate jobs
@@ -55,6 +56,7 @@ const (
 	Approver      Role = "approver"
 	Deployer      Role = "deployer"
 	Worker        Role = "worker"
+	Channel       Role = "channel"
 	Administrator Role = "administrator"
 	Connector     Role = "connector"
 	Monitor       Role = "monitor"
@@ -73,6 +75,7 @@ var roles = map[Role]Grant{
 	Approver:      {Actions: append([]Action{Unmask, Approve, Refuse, Tasks}, reading...), Supervised: true},
 	Deployer:      {Actions: []Action{Connect, Deploy, ReadActions, Refuse}, Supervised: true},
 	Worker:        {Actions: []Action{Connect, Start, Modify, Inspect, TakeJobs, FinishJobs, Journal, Tasks}},
+	Channel:       {Actions: []Action{Connect, Start, StartPayments}},
 	Administrator: {Actions: append([]Action{Observe, Administer, Simulate, Refuse}, reading...), Supervised: true},
 	Connector:     {Actions: []Action{Deliver}},
 	Monitor:       {Actions: []Action{Connect, Observe}},
@@ -81,13 +84,6 @@ var roles = map[Role]Grant{
 
 // Roles lists all roles, sorted.
 func Roles() []Role { return slices.Sorted(maps.Keys(roles)) }
-
-// certificateLists are the settings that grant an action where no roles are configured.
-var certificateLists = map[Action]string{
-	Pay: "a tenant's clients", Deliver: "connectors.clients", Connect: "gateway.security.engine", Deploy: "gateway.security.engine",
-	Start: "gateway.security.engine", Modify: "gateway.security.engine", Inspect: "gateway.security.engine", TakeJobs: "gateway.security.engine",
-	FinishJobs: "gateway.security.engine", Journal: "gateway.security.engine", Tasks: "gateway.security.engine",
-}
 
 // needs names what grants an action.
 func (a Action) needs() string {
@@ -98,15 +94,10 @@ func (a Action) needs() string {
 		}
 	}
 	text := "the role " + strings.Join(names, " or ")
-	switch list := certificateLists[a]; {
-	case list != "":
-		return text + " (without roles: a common name in " + list + ")"
-	case a == PublishDecision:
+	if a == PublishDecision {
 		return text + "; operators decide through the operations API"
-	case a == PublishAudit:
-		return text
 	}
-	return text + " (without roles: a common name in operations.operators)"
+	return text
 }
 
 // Assignment is a role with its limits.

@@ -29,8 +29,7 @@ func startWithFlow(t testing.TB, settings string, tasks ...[2]string) *hub {
 		t.Fatal(err)
 	}
 	tenants := "[{id: greenbank, flows: {payment-transfer: own}" + settings + "}, bluebank, redbank]"
-	return startWith(t, newProvider(t), "--flows", flows, "--hub.tenants", tenants, "--log.level", "warn",
-		"--gateway.security.paymentStarts", "hub", "--gateway.security.moneyJobs", "named")
+	return startWith(t, newProvider(t), "--flows", flows, "--hub.tenants", tenants, "--log.level", "warn")
 }
 
 func (h *hub) newKey(name, flags string) string {

@@ -23,7 +23,7 @@ targetNamespace="t"><process id="one-job" isExecutable="true"><startEvent id="s"
 
 func TestMoneyJobsNeedAGrantByName(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		h := start(t, newProvider(t), "--gateway.security.moneyJobs", "named")
+		h := start(t, newProvider(t))
 		own := h.dial(sdk.WithToken(h.idp.Token("hub")))
 		_, err := own.Deploy(t.Context(), sdk.Resource{Name: "one-job.bpmn", Content: []byte(oneJob)})
 		h.must(err)
@@ -50,17 +50,9 @@ func TestMoneyJobsNeedAGrantByName(t *testing.T) {
 }
 
 func TestWhoMayWriteToAPaymentsJournal(t *testing.T) {
-	for _, c := range []struct {
-		setting, worker string
-		allowed         bool
-	}{
-		{"", "worker", true},
-		{"", "mail-worker", false},
-		{"named", "worker", false},
-		{"named", "hub", true},
-	} {
-		hubtest.Run(t, c.setting+" "+c.worker, func(t *testing.T) {
-			h := start(t, newProvider(t), "--gateway.security.moneyJobs", c.setting)
+	for worker, allowed := range map[string]bool{"worker": false, "mail-worker": false, "hub": true} {
+		hubtest.Run(t, worker, func(t *testing.T) {
+			h := start(t, newProvider(t))
 			_, instance := h.pay("paid")
 			key, err := strconv.ParseInt(instance, 10, 64)
 			h.must(err)
@@ -72,16 +64,16 @@ func TestWhoMayWriteToAPaymentsJournal(t *testing.T) {
 					var delivery struct{ Job int64 }
 					h.must(json.Unmarshal(e.Variables, &delivery))
 					report := fmt.Sprintf(`{"variables":{"payhubReport":{"owner":%d,"step":%d}}}`, key, e.Sequence)
-					h.as(c.worker, fmt.Sprintf("POST /v2/jobs/%d/completion", delivery.Job), report)
+					h.as(worker, fmt.Sprintf("POST /v2/jobs/%d/completion", delivery.Job), report)
 				}
 			}
 			after, err := own.LookupInstance(t.Context(), key)
 			h.must(err)
-			if kept := len(after.Journal) > len(before.Journal); kept != c.allowed {
+			if kept := len(after.Journal) > len(before.Journal); kept != allowed {
 				t.Errorf("a late report was kept: %t", kept)
 			}
-			_, _, err = h.dial(sdk.WithToken(h.idp.Token(c.worker))).AppendJournal(t.Context(), sdk.Append{Instance: key, Name: "note"})
-			if denied := status.Code(err) == codes.PermissionDenied; denied == c.allowed {
+			_, _, err = h.dial(sdk.WithToken(h.idp.Token(worker))).AppendJournal(t.Context(), sdk.Append{Instance: key, Name: "note"})
+			if denied := status.Code(err) == codes.PermissionDenied; denied == allowed {
 				t.Errorf("an entry: %v", err)
 			}
 		})
@@ -116,20 +108,17 @@ func TestDeletingABackupAndPausingAnExporterNeedAnApprovalIfListed(t *testing.T)
 
 func TestAWorkerCannotRunAnActionWithoutAnApproval(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		h := start(t, newProvider(t), "--gateway.security.moneyJobs", "named", "--operations.fourEyes", "[refund]")
+		h := start(t, newProvider(t), "--operations.fourEyes", "[refund]")
 		_, instance := h.pay("paid")
-		for _, c := range []struct{ request, body string }{
-			{"POST /v2/process-instances", `{"processDefinitionId":"operator-action"}`},
-			{"PUT /v2/element-instances/" + instance + "/variables", `{"variables":{"action":{"approval":false}}}`},
-		} {
-			h.held(h.want(http.StatusConflict, h.as("worker", c.request, c.body)).body)
-		}
+		h.want(http.StatusForbidden, h.as("worker", "POST /v2/process-instances", `{"processDefinitionId":"operator-action"}`))
+		change := h.as("worker", "PUT /v2/element-instances/"+instance+"/variables", `{"variables":{"action":{"approval":false}}}`)
+		h.held(h.want(http.StatusConflict, change).body)
 	})
 }
 
 func TestOnlyTheHubStartsAProcessThatCanPay(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		h := start(t, newProvider(t), "--gateway.security.paymentStarts", "hub")
+		h := start(t, newProvider(t))
 		for process, jobType := range map[string]string{"one-job": "=kind", "mail": "mail.send", "own-refund": "hub.own"} {
 			model := strings.NewReplacer("one-job", process, "=kind", jobType).Replace(oneJob)
 			_, err := h.dial(sdk.WithToken(h.idp.Token("hub"))).Deploy(t.Context(), sdk.Resource{Name: process + ".bpmn", Content: []byte(model)})
@@ -143,6 +132,12 @@ func TestOnlyTheHubStartsAProcessThatCanPay(t *testing.T) {
 			h.want(http.StatusForbidden, start(process))
 		}
 		h.want(http.StatusOK, start("mail"))
+		for process, want := range map[string]int{
+			"payment-between-accounts": http.StatusOK, "mail": http.StatusOK,
+			"refund": http.StatusForbidden, "operator-action": http.StatusForbidden, "own-refund": http.StatusForbidden,
+		} {
+			h.want(want, h.as("channel", "POST /v2/process-instances", `{"processDefinitionId":"`+process+`"}`))
+		}
 		for user, want := range map[string]codes.Code{"worker": codes.PermissionDenied, "hub": codes.OK} {
 			record := sdk.Once{OnceKey: sdk.OnceKey{Tenant: "greenbank", API: "transfer", Key: user}, BodyHash: []byte{1}, ProcessID: "mail"}
 			if _, _, err := h.dial(sdk.WithToken(h.idp.Token(user))).CreateOnce(t.Context(), record); status.Code(err) != want {

@@ -29,7 +29,7 @@ func TestOnlyItsOwnSideRespondsToAQuestionAndNoOneReadsTheResponse(t *testing.T)
 		const otp = "c0de-7351"
 		export, model := t.TempDir(), filepath.Join(t.TempDir(), "asking.bpmn")
 		h := startWith(t, newProvider(t), "--hub.tenants", "[{id: greenbank, flows: {payment-transfer: asking}}, bluebank, redbank]",
-			"--gateway.security.moneyJobs", "named", "--log.level", "debug", "--exporters", "[{kind: file, dir: "+export+"}]")
+			"--log.level", "debug", "--exporters", "[{kind: file, dir: "+export+"}]")
 		h.must(os.WriteFile(model, []byte(askingFlow), 0o600))
 		if out, code := h.command([]string{"PAYHUB_TOKEN=" + strings.TrimPrefix(h.tokenOfEveryRole(), "Bearer ")}, "deploy", model); code != 0 {
 			t.Fatal(out)

@@ -64,7 +64,8 @@ func secure(t *testing.T) *secured {
 	s.caller = s.callerPair.Write(t, t.TempDir(), s.clients)
 	s.group = lay(t, shape{clients: clientOf(t, s.callerPair, s.clients), settings: map[string]string{
 		"gossip.keys": "[" + gossipKey() + "]", "engine.secret": "besides", "gateway.security.mode": "mtls",
-		"roles": "[engine, gateway, hub]", "hub.tenants": "[greenbank]",
+		"roles": "[engine, gateway, hub]", "hub.tenants": "[{id: greenbank, clients: [caller]}]",
+		"gateway.security.roles": "[{role: hub, certificates: [caller]}, {role: administrator, certificates: [caller]}]",
 	}})
 	for _, n := range s.members {
 		s.nodeFolder, s.gwFolder = append(s.nodeFolder, t.TempDir()), append(s.gwFolder, t.TempDir())

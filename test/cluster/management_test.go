@@ -15,7 +15,7 @@ var errNotYet = errors.New("not yet")
 func TestManagementNeedsAnOperatorAndIsRecorded(t *testing.T) {
 	for operators, allowed := range map[string]map[string]bool{
 		"[ada]": {"ada": true, "worker": false, "shop": false},
-		"[]":    {"ada": true, "worker": true, "shop": false},
+		"[]":    {"ada": false, "worker": false, "shop": false},
 	} {
 		t.Run(operators, func(t *testing.T) {
 			ca := certificatetest.NewAuthority(t, "clients")
@@ -23,11 +23,9 @@ func TestManagementNeedsAnOperatorAndIsRecorded(t *testing.T) {
 			g := form(t, shape{nodes: 1, partitions: 1, clients: clientOf(t, loopback(ca, t, "worker"), ca), settings: map[string]string{
 				"gateway.security.mode": "mtls", "gateway.security.cert": files.Cert, "gateway.security.key": files.Key, "gateway.security.ca": files.CA,
 				"gateway.security.engine": "[worker]", "operations.operators": operators, "hub.tenants": "[{id: greenbank, clients: [shop]}]", "log.level": "warn",
+				"operations.fourEyes": "[none]",
 			}})
 			n := g.members[0]
-			if warned := strings.Contains(n.Log(), "operations.operators is empty"); warned != (operators == "[]") {
-				t.Errorf("warned at start: %v", warned)
-			}
 			for name, may := range allowed {
 				client := &http.Client{Transport: &http.Transport{TLSClientConfig: clientOf(t, loopback(ca, t, name), ca), DisableKeepAlives: true}}
 				send := func(request string) int {
@@ -39,8 +37,13 @@ func TestManagementNeedsAnOperatorAndIsRecorded(t *testing.T) {
 					g.must(response.Body.Close())
 					return response.StatusCode
 				}
-				for _, request := range []string{"GET /health/live", "GET /metrics", "GET /actuator/health/liveness", "GET /actuator/prometheus"} {
+				for _, request := range []string{"GET /health/live", "GET /actuator/health/liveness"} {
 					if status := send(request); status != http.StatusOK {
+						t.Errorf("%s by %s: %d", request, name, status)
+					}
+				}
+				for _, request := range []string{"GET /metrics", "GET /actuator/prometheus"} {
+					if status := send(request); (status == http.StatusOK) != may {
 						t.Errorf("%s by %s: %d", request, name, status)
 					}
 				}

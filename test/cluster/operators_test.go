@@ -23,6 +23,7 @@ func TestWhoSeesPayments(t *testing.T) {
 	g := form(t, shape{nodes: 1, partitions: 1, clients: shop, settings: map[string]string{
 		"gateway.security.mode": "mtls", "gateway.security.cert": gateway.Cert, "gateway.security.key": gateway.Key, "gateway.security.ca": gateway.CA,
 		"roles": "[engine, gateway, hub]", "operations.store": "sqlite", "operations.operators": "[ada]",
+		"gateway.security.roles": "[{role: hub, certificates: [shop]}]",
 	}})
 	g.deploy(0)
 

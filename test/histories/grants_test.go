@@ -126,10 +126,10 @@ var grantActions = []action{
 
 func (w *world) hasGrants() bool { return w.settings.options["grants"] != "" }
 
-// addGrants adds the grants to greenbank's settings, and returns the flags that they need.
-func (w *world) addGrants(tenant object) (flags []string) {
+// addGrants adds the grants to greenbank's settings.
+func (w *world) addGrants(tenant object) {
 	if !w.hasGrants() {
-		return nil
+		return
 	}
 	var all []object
 	for _, f := range grantingFlows {
@@ -146,7 +146,6 @@ func (w *world) addGrants(tenant object) (flags []string) {
 		}
 	}
 	tenant["grants"] = all
-	return []string{"--gateway.security.paymentStarts", "hub", "--gateway.security.moneyJobs", "named"}
 }
 
 // addGrantedStarts puts the starts around the built-in flow. Refunds and started payments run them too, and must earn nothing.

@@ -283,7 +283,8 @@ func (w *world) flags() []string {
 	tenants[green]["routes"] = []object{{"prefix": "2547", "rails": route}}
 	tenants[green]["suspenseAccounts"] = object{"USD": suspense}
 	w.addCharges(tenants[green])
-	ofGrants, ofScheme := w.addGrants(tenants[green]), w.scheme.join(tenants[green])
+	w.addGrants(tenants[green])
+	ofScheme := w.scheme.join(tenants[green])
 	text, err := json.Marshal([]object{tenants[green], tenants[blue]})
 	must(err)
 	flags := []string{
@@ -300,7 +301,7 @@ func (w *world) flags() []string {
 	if w.previousStore != "" {
 		flags = append(flags, "--operations.previousStore", w.previousStore)
 	}
-	return slices.Concat(flags, ofGrants, ofScheme)
+	return slices.Concat(flags, ofScheme)
 }
 
 func (w *world) newMoney(name, payer, payee string, amount cents) *money {

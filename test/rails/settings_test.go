@@ -62,7 +62,7 @@ func TestAnEditThatIsNotInForceIsAFinding(t *testing.T) {
 		testkit.Contains(t, "payhub_settings_problems 0", func() string { return h.Manage("/metrics").Body })
 		writeFile(t, file, tenantsWith("partialRefunds: true"))
 		time.Sleep(time.Second)
-		h.expectAt("/api/v1/doctor", "was edited, but version 1 is in force")
+		h.expectAt("/api/v1/doctor", "is not in force: version 1 is")
 	})
 }
 

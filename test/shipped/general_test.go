@@ -20,7 +20,7 @@ func general() []connector {
 		Headers: map[string]string{sdk.HeaderResultVariable: "result"},
 		Repeats: true, // the kit's target deduplicates by key, and its cases expect a lost request to be sent again
 		Start: start(rest.JobType, func(s sdktest.Setup) []sdk.Handler {
-			return rest.Handlers(rest.Options{Transport: toTarget(s.Target)})
+			return rest.Handlers(rest.Options{Hosts: []string{"bank.test"}, Transport: toTarget(s.Target)})
 		}),
 		Target: target(sdktest.API{Done: receipt}),
 		Except: map[string]string{"wrong answer": "the model's `errorExpression` validates responses"},
@@ -28,7 +28,9 @@ func general() []connector {
 	hook := sdktest.Subject{
 		JobType: notify.JobWebhook, Variables: `{"url":"https://shop.test/events","event":"payment.committed"}`, Repeats: true,
 		Start: start(notify.JobWebhook, func(s sdktest.Setup) []sdk.Handler {
-			return notify.Handlers(notify.Options{WebhookKey: []byte(strings.Repeat("k", 32)), Transport: toTarget(s.Target)})
+			return notify.Handlers(notify.Options{
+				WebhookKey: []byte(strings.Repeat("k", 32)), Hosts: []string{"shop.test"}, Transport: toTarget(s.Target),
+			})
 		}),
 		Target: target(sdktest.API{
 			Send: func(r *http.Request, _ []byte) (string, bool) {

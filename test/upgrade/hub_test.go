@@ -45,7 +45,8 @@ func (h *hub) start(args ...string) {
 // startServer starts a production node on the data of payhub dev. It accepts payments, but no operator's request.
 func (h *hub) startServer(args ...string) {
 	h.t.Helper()
-	h.launch(slices.Concat([]string{"server", "--gateway.security.mode", "none"}, executable.FreePorts(), args))
+	audit := fmt.Sprintf("[{id: audit-of-the-server, kind: file, dir: %q}]", h.t.TempDir())
+	h.launch(slices.Concat([]string{"server", "--gateway.security.mode", "none", "--exporters", audit}, executable.FreePorts(), args))
 }
 
 func (h *hub) launch(args []string) {

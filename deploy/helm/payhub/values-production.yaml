@@ -20,10 +20,6 @@ config:
         - {role: worker, groups: [payhub-workers]}
         - {role: administrator, groups: [payhub-administrators]}
         - {role: monitor, certificates: [prometheus]}
-  mask:
-    fields: [usual, unlisted]
-  operations:
-    fourEyes: [refund, decide, move, settle, approve-batch, engine]
 
 # The file that payhub apikey writes: kubectl create secret generic payhub-api-keys --from-file=keys.json
 keys:

@@ -18,8 +18,8 @@ config:
     replicationFactor: 3
   gateway:
     security:
-      # Role assignments, such as [{role: operator, certificates: [ada]}]. With any entry, everything else is denied. Without one, most
-      # routes are open to every certificate. values-production.yaml has single sign-on and a full set of roles.
+      # Role assignments, such as [{role: operator, certificates: [ada]}]. Everything else is denied, so a node needs at least one.
+      # values-production.yaml has single sign-on and a full set of roles.
       roles: []
   hub:
     # With several replicas, a tenant needs an account system that all of them share, for example the built-in ledger on PostgreSQL:
@@ -29,15 +29,11 @@ config:
   operations:
     # A cluster needs PostgreSQL. Put PAYHUB_OPERATIONS_STORE=postgres://… into the Secret; it overrides this value.
     store: none
-    # Common names of operators' certificates, for a configuration without roles.
-    operators: []
-    # The actions that need a second user's approval.
-    fourEyes: [refund, decide, move, settle]
   log:
     format: json
 
 # A Secret of environment variables. PAYHUB_ENGINE_SECRET and PAYHUB_GOSSIP_KEYS are required, unless config has
-# node.security and gossip.keyFile in their place.
+# node.security and gossip.keyFile in their place. The secret encrypts nothing, so it needs config.node.encryptedNetwork: true.
 #   kubectl create secret generic payhub-secrets \
 #     --from-literal=PAYHUB_ENGINE_SECRET="$(openssl rand -hex 32)" --from-literal=PAYHUB_GOSSIP_KEYS="[$(openssl rand -base64 32)]"
 secrets:

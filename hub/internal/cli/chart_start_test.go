@@ -49,7 +49,7 @@ func TestANodeStartsWithTheChartsConfiguration(t *testing.T) {
 		}
 	}
 	certificatetest.Replace(t, filepath.Join(root, "etc/payhub/config/payhub.yaml"), []byte(local(configuration)))
-	environ := []string{"PAYHUB_ENGINE_SECRET=of-the-secret", "PAYHUB_GOSSIP_KEYS=[MDEyMzQ1Njc4OTAxMjM0NTY3ODkwMTIzNDU2Nzg5MDE=]"}
+	environ := chartEnvironment()
 	for _, v := range pod.Env {
 		if v.Value != "" {
 			environ = append(environ, v.Name+"="+local(v.Value))

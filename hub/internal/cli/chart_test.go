@@ -98,6 +98,14 @@ func renderChart(t *testing.T, values string) (all []manifest) {
 	return all
 }
 
+// chartEnvironment has what a site adds to the chart's defaults.
+func chartEnvironment() []string {
+	return []string{
+		"PAYHUB_ENGINE_SECRET=of-the-secret", "PAYHUB_GOSSIP_KEYS=[MDEyMzQ1Njc4OTAxMjM0NTY3ODkwMTIzNDU2Nzg5MDE=]",
+		"PAYHUB_NODE_ENCRYPTED_NETWORK=true", "PAYHUB_OPERATIONS_OPERATORS=ada", "PAYHUB_AUDIT_WAIVED=true",
+	}
+}
+
 // What the chart gives a node as configuration is accepted by payhub, together with the variables of the pod.
 func TestTheChartsConfigurationIsAccepted(t *testing.T) {
 	testkit.Integration(t)
@@ -107,7 +115,7 @@ func TestTheChartsConfigurationIsAccepted(t *testing.T) {
 		`{"replicas":5,"serviceMonitor":{"enabled":true},"hubKey":{"existing":"keys"},"config":{"hub":{"tenants":[` +
 			`{"id":"greenbank","accountSystem":{"url":"postgres://payhub@db/greenbank"}}]},"log":{"level":"warn"}}}`,
 	} {
-		environ := []string{"PAYHUB_ENGINE_SECRET=of-the-secret", "PAYHUB_GOSSIP_KEYS=[MDEyMzQ1Njc4OTAxMjM0NTY3ODkwMTIzNDU2Nzg5MDE=]"}
+		environ := chartEnvironment()
 		file := filepath.Join(t.TempDir(), "payhub.yaml")
 		for _, m := range renderChart(t, values) {
 			if text := m.Data["payhub.yaml"]; text != "" {
@@ -210,10 +218,8 @@ func TestTheChartsProductionValuesAreAccepted(t *testing.T) {
 			}
 		}
 	}
-	environ := []string{
-		"PAYHUB_ENGINE_SECRET=of-the-secret", "PAYHUB_GOSSIP_KEYS=[MDEyMzQ1Njc4OTAxMjM0NTY3ODkwMTIzNDU2Nzg5MDE=]",
-		"PAYHUB_GATEWAY_SECURITY_OIDC_CLIENT_SECRET=hush", "PAYHUB_GATEWAY_SECURITY_OIDC_SESSION_KEY=" + strings.Repeat("hush", 8),
-	}
+	environ := append(chartEnvironment(),
+		"PAYHUB_GATEWAY_SECURITY_OIDC_CLIENT_SECRET=hush", "PAYHUB_GATEWAY_SECURITY_OIDC_SESSION_KEY="+strings.Repeat("hush", 8))
 	if r := payhub(environ, "config", "show", "--config", file); r.code != 0 || !strings.Contains(r.out, "payhub-approvers") || strings.Contains(r.out, "hush") {
 		t.Errorf("exit code %d: %s%s", r.code, r.out, r.err)
 	}

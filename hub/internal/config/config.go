@@ -77,6 +77,8 @@ type Peer struct {
 	Listen    string       `koanf:"listen"`
 	Advertise string       `koanf:"advertise"`
 	Security  Certificates `koanf:"security"`
+	// EncryptedNetwork states that the network between the nodes is encrypted by other means.
+	EncryptedNetwork bool `koanf:"encryptedNetwork"`
 }
 
 // Scheme is the listener of payment schemes.
@@ -163,7 +165,7 @@ type Security struct {
 	Cert string `koanf:"cert"`
 	Key  string `koanf:"key"`
 	CA   string `koanf:"ca"`
-	// Engine are common names of client certificates: who may call the engine; empty is everybody who has one.
+	// Engine are common names of client certificates: they have the roles worker and deployer.
 	Engine []string `koanf:"engine"`
 	// Hosts are the names under which http.listen and management.listen may be called.
 	Hosts []string `koanf:"hosts"`
@@ -202,7 +204,7 @@ type Hub struct {
 
 // Connectors is the part of the configuration about connectors that are not of one tenant.
 type Connectors struct {
-	// Clients are the common names allowed to call the payment API for this tenant under mtls. Empty allows any certificate.
+	// Clients are the common names of certificates that have the role connector.
 	Clients []string `koanf:"clients"`
 	// Secrets is the folder that {{secrets.NAME}} is read from; empty is the environment.
 	Secrets string  `koanf:"secrets"`
@@ -219,7 +221,7 @@ type Connectors struct {
 
 // REST says which hosts models may call, and how.
 type REST struct {
-	// Hosts are the only ones; empty is every host.
+	// Hosts are the only ones; * is every host.
 	Hosts []string `koanf:"hosts"`
 	// Certificates are for hosts that want one, or whose own is of no public authority.
 	Certificates []HostCertificates `koanf:"certificates"`
@@ -283,6 +285,8 @@ type Notify struct {
 type Audit struct {
 	// Key is the file of the key that they are signed with: the same one on every node of a cluster.
 	Key string `koanf:"key"`
+	// Waived states that the site needs no audit stream.
+	Waived bool `koanf:"waived"`
 }
 
 // Tracing says which collector gets traces, empty is none, and how many requests that are in no trace yet begin one, in percent.

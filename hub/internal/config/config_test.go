@@ -47,15 +47,16 @@ func TestStandardValuesAreThoseOfTheSurface(t *testing.T) {
 		Gateway: Gateway{Security{Mode: "none", Engine: []string{}, Hosts: []string{}, Roles: []RoleBinding{}, OIDC: OIDC{
 			UsernameClaim: "preferred_username", GroupsClaim: "groups", Scopes: []string{"openid", "profile"}, IdleTimeout: 15 * time.Minute, MaxAge: 12 * time.Hour,
 		}}}, Connectors: Connectors{
-			Clients: []string{}, Disabled: []string{}, Custom: []map[string]any{},
+			Clients: []string{}, PlaintextHosts: []string{}, Disabled: []string{}, Custom: []map[string]any{},
 			HTTP: REST{Hosts: []string{}, Certificates: []HostCertificates{}},
 		},
 		Hub: Hub{
 			Tenants: []Tenant{}, Peers: []map[string]any{}, JobWait: time.Second, MaxJobs: 32, StallTimeout: time.Hour,
 		},
 		Operations: Operations{
-			Store: "sqlite", Source: "engine", Operators: []string{}, FourEyes: []string{}, ApprovalTime: 24 * time.Hour,
-			Notify: Notify{Operators: []string{}, Approvers: []string{}, OverdueAfter: 4 * time.Hour},
+			Store: "sqlite", Source: "engine", Operators: []string{}, FourEyes: AllApprovals(), ApprovalTime: 24 * time.Hour,
+			PreviousStore: "payhub-data/previous.db",
+			Notify:        Notify{Operators: []string{}, Approvers: []string{}, OverdueAfter: 4 * time.Hour},
 		},
 		Log:    Log{"info", "text"},
 		Backup: Backup{Recipients: []string{}, Archive: "none", ReverifyAfter: 24 * time.Hour},

@@ -1,6 +1,7 @@
 package config
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -127,6 +128,8 @@ func (l *Loaded) decode() error {
 	if err != nil {
 		return err
 	}
+	l.Gateway.Security.Mode = cmp.Or(l.Gateway.Security.Mode, "none")
+	l.resolveApprovals()
 	l.findUnsafeTenants()
 	return l.derivePreviousStore()
 }

@@ -14,7 +14,7 @@ import (
 type Tenant struct {
 	// ID is what callers send as Platform-TenantId.
 	ID string `koanf:"id" setting:"public"`
-	// Clients are the common names allowed to call the payment API for this tenant under mtls. Empty allows any certificate.
+	// Clients are the common names of certificates that have the role payment-client for this tenant.
 	Clients []string `koanf:"clients" setting:"public"`
 	// Scheme selects how payments reach other institutions: local (the default) or mojaloop.
 	Scheme string `koanf:"scheme" setting:"public"`

@@ -81,6 +81,7 @@ func (l *Loaded) validate() error {
 	l.validateChoices(refuse)
 	l.validateListeners(refuse)
 	l.validateSecurity(refuse)
+	l.validateApprovals(refuse)
 	return errors.Join(wrong...)
 }
 
@@ -220,8 +221,10 @@ func (l *Loaded) validateListeners(refuse func(key, format string, args ...any))
 		case l.Gateway.Security.Mode == "none":
 			refuse(listener.key, "is %q, which others can reach, while gateway.security.mode is none: listen on 127.0.0.1, or set gateway.security.mode to oidc or mtls", listener.address)
 		}
-		if listener.key == "node.listen" && several && !l.Node.Security.On() && l.Engine.Secret == "" {
-			refuse(listener.key, "is %q, which others can reach, and nodes are not authenticated: name node.security.cert, key and ca, or set engine.secret", listener.address)
+		hasSecureNetwork := l.Engine.Secret != "" && l.Node.EncryptedNetwork
+		if listener.key == "node.listen" && several && !l.Node.Security.On() && !hasSecureNetwork {
+			refuse(listener.key, "is %q, which others can reach, without TLS: name node.security.cert, key and ca. "+
+				"If the network between the nodes is encrypted, set engine.secret and node.encryptedNetwork: true", listener.address)
 		}
 		if listener.key == "gossip.listen" && several && len(l.Gossip.Keys) == 0 && l.Gossip.KeyFile == "" {
 			refuse(listener.key, "is %q, which others can reach, and gossip is not encrypted: set gossip.keys", listener.address)

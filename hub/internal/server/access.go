@@ -3,6 +3,7 @@ package server
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net"
 	"net/http"
@@ -49,33 +50,40 @@ func openAccess(n *node, certificates *certificate.Source) (*access.Control, err
 	return access.Open(&n.Config, o)
 }
 
-// checkDirectStarts keeps the engine's clients from starting a payment past its tenants' hooks, or at all.
-func checkDirectStarts(a *access.Control, security config.Security, tenants *tenant.Directory, models *deployed.Models) {
+// checkDirectStarts keeps the engine's clients from starting a process that can move money. A channel may start a payment flow.
+func checkDirectStarts(a *access.Control, tenants *tenant.Directory, models *deployed.Models) {
 	if a.Guard == nil {
 		return
 	}
 	a.Guard.SetStartCheck(func(ctx context.Context, s guard.Start) (isPayment bool, err error) {
-		started := deployed.Start{ProcessID: s.ProcessID, DefinitionKey: s.DefinitionKey, Event: s.Event, Conditional: s.Conditional}
-		if isPayment, err = hooks.CheckDirectStart(tenants, s.ProcessID, s.Variables); err != nil {
+		isPayment, err = hooks.CheckDirectStart(tenants, s.ProcessID, s.Variables)
+		switch isPaymentFlow := isPayment && s.ProcessID != ""; {
+		case err != nil:
 			return isPayment, err
+		case isPaymentFlow && !s.ByChannel:
+			return true, fmt.Errorf("the process %q is a payment flow, which only the role channel may start: use the payment API", s.ProcessID)
+		case isPaymentFlow:
+			return true, nil
 		}
-		return isPayment, denyMoneyStart(ctx, models, started)
+		return isPayment, denyMoneyStart(ctx, models, s)
 	})
 }
 
 // denyMoneyStart denies the start of any process that has a money job. The hub's own flows, such as that of a refund or a batch, trust
 // their variables.
-func denyMoneyStart(ctx context.Context, models *deployed.Models, start deployed.Start) (err error) {
-	process := start.ProcessID
+func denyMoneyStart(ctx context.Context, models *deployed.Models, s guard.Start) (err error) {
+	process := s.ProcessID
 	if _, builtIn := flows.Find(process); !builtIn {
+		start := deployed.Start{ProcessID: s.ProcessID, DefinitionKey: s.DefinitionKey, Event: s.Event, Conditional: s.Conditional}
 		process, err = models.WithMoneyJob(ctx, start, auth.IsMoneyJob)
 	}
-	if err != nil {
+	switch {
+	case errors.Is(err, deployed.ErrNoStore) && s.ByChannel: // It is trusted with payments, and could otherwise start nothing.
+		return nil
+	case err != nil:
 		return fmt.Errorf("it is unknown whether this start can move money: %w", err)
-	}
-	if process != "" {
-		return fmt.Errorf("the process %q can move money, so under gateway.security.paymentStarts only the hub starts it: "+
-			"use the payment API", process)
+	case process != "":
+		return fmt.Errorf("the process %q can move money, so only the hub starts it: use the payment API", process)
 	}
 	return nil
 }

@@ -44,6 +44,11 @@ func CheckStart(ctx context.Context, loaded *config.Loaded, warn func(string)) e
 	}
 	checkNode(ctx, h, note, warn)
 	checkKeyFiles(loaded, note)
+	if err := checkSafeStart(ctx, loaded); loaded.StatesLogin() {
+		note("", err)
+	} else if err != nil { // The file may be meant for payhub dev.
+		warn("payhub server would not start: " + err.Error())
+	}
 	if h.HasRole("hub") || h.HasRole("connectors") {
 		checkTenants(h, note)
 		for _, warning := range h.DefaultPayeeWarnings() {
@@ -83,7 +88,7 @@ func checkNode(ctx context.Context, h *Host, note func(key string, err error), w
 	files("hub", n.HasRole("hub") || n.HasRole("connectors"), n.Hub.Security.Cert, n.Hub.Security.Key, n.Hub.Security.CA)
 	files("scheme", n.HasRole("hub"), n.Scheme.Security.Cert, n.Scheme.Security.Key, n.Scheme.Security.CA)
 	files("callbacks", n.HasRole("hub") && n.Callbacks.Listen != "", n.Callbacks.Security.Cert, n.Callbacks.Security.Key, "")
-	access, err := openAccess(n, nil)
+	_, err := openAccess(n, nil)
 	note("", err)
 	keys, _ := readAPIKeys(n.Gateway.Security.APIKeys) // openAccess has reported a file that cannot be read
 	for _, k := range keys {
@@ -109,10 +114,6 @@ func checkNode(ctx context.Context, h *Host, note func(key string, err error), w
 		}, func(string, Scheme) {}))
 	}
 	if n.HasRole("hub") {
-		if access != nil {
-			_, err = access.FourEyes()
-			note("", err)
-		}
 		_, err = readPeers(n, nil)
 		note("hub.peers: ", err)
 	}

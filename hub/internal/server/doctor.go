@@ -15,11 +15,9 @@ import (
 	"github.com/payhub/payhub/engine/dataformat"
 	enginenode "github.com/payhub/payhub/engine/node"
 	"github.com/payhub/payhub/engine/record"
-	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/operators/backoffice"
 	"github.com/payhub/payhub/hub/internal/records/restored"
-	"github.com/payhub/payhub/hub/internal/server/access"
 	"github.com/payhub/payhub/hub/internal/server/doctor"
 	"github.com/payhub/payhub/hub/internal/server/logarchive"
 	"github.com/payhub/payhub/internal/auth"
@@ -37,20 +35,15 @@ type examiner struct {
 	bindings *bindings
 }
 
-// ApprovableActions lists the recommended values of operations.fourEyes. A leaked key must not wait for an approver.
-func ApprovableActions() []string {
-	return slices.DeleteFunc(access.Approvable(), func(name string) bool { return name == string(contract.ActionRevokeKey) })
-}
-
 func (x examiner) examine(ctx context.Context, cluster *backoffice.Cluster) backoffice.Diagnosis {
 	if x.IsDrill {
 		return diagnoseDrill(x.node)
 	}
 	ctx, cancel := context.WithTimeout(ctx, doctorTimeout)
 	defer cancel()
-	f := doctor.Facts{Config: &x.Config, Now: time.Now(), Actions: ApprovableActions(), NewestFormat: dataformat.Known().Newest}
+	f := doctor.Facts{Config: &x.Config, Now: time.Now(), NewestFormat: dataformat.Known().Newest}
 	for _, kind := range backoffice.OptionalApproval() {
-		if slices.Contains(f.Actions, string(kind)) {
+		if slices.Contains(config.AllApprovals(), string(kind)) {
 			f.OptionalActions = append(f.OptionalActions, string(kind))
 		}
 	}
@@ -181,7 +174,7 @@ func (x examiner) readExporters(ctx context.Context, f *doctor.Facts) error {
 		}
 		complete := checkStoreFilter(c.accept) == nil && accepts(record.JournalValue, record.JournalAppended)
 		f.Exporters = append(f.Exporters, doctor.Exporter{
-			ID: c.id, Audits: accepts(record.MessageValue, record.MessagePublished), Rebuilds: complete && !c.masks,
+			ID: c.id, Audits: c.audits(), Rebuilds: complete && !c.masks,
 		})
 	}
 	if member := x.cluster.member(); member != nil {

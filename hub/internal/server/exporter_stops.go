@@ -45,7 +45,7 @@ func protectRecords(p process, mux *http.ServeMux, next http.Handler) {
 		}
 	}
 	pauses, deletions := slices.Contains(p.Operations.FourEyes, auth.PauseExporter), slices.Contains(p.Operations.FourEyes, auth.DeleteBackup)
-	handle(pauses || guard.Policy().EngineFourEyes, stop, "POST /actuator/exporters/{id}/disable", "POST /actuator/exporters/{id}/delete")
+	handle(guard.Policy().FourEyes, stop, "POST /actuator/exporters/{id}/disable", "POST /actuator/exporters/{id}/delete")
 	handle(pauses, stop, "POST /actuator/exporters/{id}/pause", "POST /actuator/exporting/pause", "POST /actuator/partitions/pauseExporting")
 	handle(false, stop, "POST /actuator/partitions/pauseProcessing") // an emergency stop cannot wait for an approver
 	handle(deletions, next, "DELETE /actuator/backupRuntime/{id}", "DELETE /actuator/backups/{id}")

@@ -69,7 +69,7 @@ func startGateway(p process, router gateway.Router, store *ops.Store, clock *dev
 	}
 	// A hub reports invalid tenants, and each generation replaces these.
 	if tenants, invalid := tenantsOf(n, n.Hub.Tenants); invalid == nil && len(n.Hub.Tenants) > 0 {
-		checkDirectStarts(l.access, n.Gateway.Security, tenants, deployed.New(store))
+		checkDirectStarts(l.access, tenants, deployed.New(store))
 	}
 	l.inProcess = []grpc.DialOption{
 		gateway.InProcess(server, n.telemetry.CountCall, l.access.GuardOwnCall),

@@ -17,11 +17,14 @@ func openHTTP(h *Host, c config.REST) ([]sdk.Handler, error) {
 	if err != nil {
 		return nil, fmt.Errorf("connectors.http.certificates: %w", err)
 	}
+	o.Hosts = h.ModelHosts()
 	return http.Handlers(o), nil
 }
 
-func openNotify(_ *Host, c config.Connectors) ([]sdk.Handler, error) {
-	return notify.Handlers(notifyOptions(c)), nil
+func openNotify(h *Host, c config.Connectors) ([]sdk.Handler, error) {
+	o := notifyOptions(c)
+	o.Hosts = h.ModelHosts()
+	return notify.Handlers(o), nil
 }
 
 func notifyOptions(c config.Connectors) notify.Options {
@@ -35,7 +38,7 @@ func notifyOptions(c config.Connectors) notify.Options {
 
 // restOptions converts connectors.http.
 func restOptions(n *node, c config.REST) (http.Options, error) {
-	o := http.Options{Hosts: c.Hosts, TLS: map[string]*tls.Config{}, Limits: limits(c.Limits)}
+	o := http.Options{TLS: map[string]*tls.Config{}, Limits: limits(c.Limits)}
 	for _, h := range c.Certificates {
 		var err error
 		if o.TLS[h.Host], err = clientTLS(n, "host "+h.Host, h.Host, config.Certificates{Cert: h.Cert, Key: h.Key, CA: h.CA}); err != nil {

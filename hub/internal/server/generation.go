@@ -193,7 +193,7 @@ func (s *generations) swap(next *generation) {
 	next.telemetry.Activate(next.TenantIDs())
 	next.listeners.access.SetTenants(next.Hub.Tenants)
 	if tenants, invalid := currentTenants(next.node); invalid == nil && len(next.Hub.Tenants) > 0 { // a hub reports invalid ones
-		checkDirectStarts(next.listeners.access, next.Gateway.Security, tenants, deployed.New(s.store))
+		checkDirectStarts(next.listeners.access, tenants, deployed.New(s.store))
 	}
 	s.current.Store(next)
 	if previous != nil {

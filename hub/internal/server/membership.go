@@ -73,7 +73,6 @@ func clusterFacts(ctx context.Context, p process) backoffice.Cluster {
 		Version: p.options.Version, Nodes: []backoffice.ClusterNode{}, Exporters: []backoffice.ClusterExporter{},
 		NotReady: p.notReady(), OwnStore: p.Operations.Store == "sqlite",
 	}
-	facts.Findings = p.listeners.access.Findings()
 	if p.IsDrill {
 		drill := backoffice.Finding{Level: backoffice.Wait, What: drillNotice, Cure: drillCure}
 		facts.Findings = append(facts.Findings, drill)

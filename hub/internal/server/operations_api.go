@@ -15,14 +15,10 @@ import (
 // startOperationsAPI serves the operations API and the jobs of operators' actions. store and payments may be nil.
 func startOperationsAPI(h *Host, store *ops.Store, payments *paymentParts) (*backoffice.API, error) {
 	access := h.listeners.access
-	kinds, err := access.FourEyes()
-	if err != nil {
-		return nil, startFailure(err)
-	}
 	parts := backoffice.Dependencies{
 		Dependencies: action.Dependencies{
 			Engine: operator{h.Client}, Store: store, Log: h.log, Now: time.Now,
-			FourEyes: kinds, ApprovalTime: h.Operations.ApprovalTime,
+			FourEyes: access.FourEyes(), ApprovalTime: h.Operations.ApprovalTime,
 		},
 		Timeout: backoffice.DefaultTimeout, Gate: access.Gate(), MaskFields: h.Mask.Fields, StallTimeout: h.Hub.StallTimeout,
 		Places: backoffice.PlaceParts{Ledgers: h.ledgers},

@@ -97,6 +97,11 @@ func Run(ctx context.Context, o Options) error {
 	if err := checkRoles(o.Config); err != nil {
 		return err
 	}
+	if o.Dev == nil {
+		if err := checkSafeStart(ctx, o.Config); err != nil {
+			return usage("configuration", err.Error(), "")
+		}
+	}
 	if err := checkLedgerFiles(o.Config); err != nil {
 		return err
 	}

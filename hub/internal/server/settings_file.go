@@ -92,10 +92,10 @@ func fileFindings(n *node) (findings []doctor.Finding) {
 	case g == nil:
 	case g.applied == nil:
 		pending = append(pending, started.Document().WithBindingsOf(written).ChangedPaths(written)...)
-	case len(started.Document().ChangedPaths(written)) > 0:
+	default:
 		if ignored := g.applied.ChangedPaths(written); len(ignored) > 0 {
-			findings = append(findings, settingsFinding(doctor.Warning, "Run payhub config apply with the file, or undo the edit.",
-				"The file's hub.tenants was edited, but version %d is in force, which differs in %s.", g.version.Number, firstFew(ignored)))
+			findings = append(findings, settingsFinding(doctor.Warning, "Run payhub config apply with the file, or bring the file up to date.",
+				"The file's hub.tenants is not in force: version %d is, which differs in %s.", g.version.Number, firstFew(ignored)))
 		}
 	}
 	if len(pending) > 0 {

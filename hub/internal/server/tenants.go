@@ -38,10 +38,10 @@ func tenantsOf(n *node, configured []config.Tenant) (*tenant.Directory, error) {
 		delete(own, tenant.PurposeTransfer)
 		scheme := cmp.Or(t.Scheme, tenant.SchemeLocal)
 		list[i] = tenant.Tenant{
-			ID: t.ID, Clients: t.Clients, Scheme: scheme, Flow: schemeFlows[scheme], Flows: own, DefaultPayee: t.DefaultPayee,
+			ID: t.ID, Scheme: scheme, Flow: schemeFlows[scheme], Flows: own, DefaultPayee: t.DefaultPayee,
 			AccountSystem: cmp.Or(t.AccountSystem.Kind, "ledger"), ConflictStatus: t.ConflictStatus, LatePolicy: contract.LatePolicy(t.LatePolicy),
 			SignatureMode: t.Signature.Mode, SignatureKey: t.Signature.Key, SignKey: t.Signature.SignKey,
-			CallbackHosts: t.Callbacks.Hosts, CallbackPrivate: t.Callbacks.Private || n.dev,
+			CallbackHosts: t.Callbacks.Hosts, CallbackPrivate: t.Callbacks.Private || n.IsSandbox(),
 			CallbackMethod: t.Callbacks.Method, Times: timesOf(t),
 			PartialRefunds: true, Rails: railIDs(t), Routes: routesOf(t), Limited: len(t.PayerLimits) > 0, Hooks: bound, Pins: pins,
 			Fees: feesOf(t.Fees), Checks: checksOf(t), Country: t.Country, Systems: systemsOf(t), CollectionKeys: t.CollectionKeys,

@@ -66,7 +66,8 @@ func (g *Guard) useApproval(
 ) (string, error) {
 	approvals := g.approvals.Load()
 	if approvals == nil {
-		return "", status.Error(codes.FailedPrecondition, "this command needs an approval (operations.fourEyes): send it to a node with the role hub")
+		return "", status.Error(codes.FailedPrecondition, "this command needs an approval: send it to a node with the role hub. "+
+			"If the cluster has no hub, set operations.fourEyes to [none]")
 	}
 	return (*approvals)(ctx, s.Name, method, command, deploys)
 }

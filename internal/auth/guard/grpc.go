@@ -141,11 +141,11 @@ func (g *Guard) admit(ctx context.Context, method string) (*auth.Subject, error)
 // authorize applies the rule of an RPC to a request.
 func (g *Guard) authorize(ctx context.Context, s *auth.Subject, method string, request any) error {
 	err := check(s, method, request)
-	if err == nil && mustNameMoneyJobs(g.Policy(), s) {
+	if err == nil && mustNameMoneyJobs(s) {
 		err = checkMoneyJobs(s, request)
 	}
 	if err == nil {
-		err = checkKeys(g.Policy(), s, method, request)
+		err = checkKeys(s, method, request)
 	}
 	if err == nil {
 		return nil
@@ -202,21 +202,21 @@ func (g *Guard) call(ctx context.Context, s *auth.Subject, method string, reques
 	}
 	rule, _ := ruleOf(method)
 	supervised := slices.Contains(commands, rule.Action) && s.Supervised(rule.Action, rule.Resource)
-	if mustNameMoneyJobs(g.Policy(), s) && maySkipApproval(rule.Action, request) {
+	if mustNameMoneyJobs(s) && maySkipApproval(rule.Action, request) {
 		supervised = true
 	}
 	if rule.Action == auth.FinishJobs {
-		ctx = gateway.WithJobTypes(ctx, jobTypesFor(g.Policy(), s, request, supervised))
+		ctx = gateway.WithJobTypes(ctx, jobTypesFor(s, request, supervised))
 	}
 	// A worker that cancels or modifies an instance can stop a payment, and the engine's own record names no caller.
-	intervenes := rule.Action == auth.Modify && !s.Internal && !slices.Contains(s.Roles, auth.Hub)
+	intervenes := rule.Action == auth.Modify && !slices.Contains(s.Roles, auth.Hub)
 	recorded := supervised || intervenes || flow != "" || rule.Action == auth.Deploy && !s.Internal
 	if !recorded {
 		return handler(ctx, request)
 	}
 	entry := Entry{Who: s.Name, Via: s.Via, What: strings.TrimSpace(method + " " + flow), Remote: remote(ctx), Outcome: accepted}
 	entry.routine = intervenes && !supervised
-	if supervised && g.Policy().EngineFourEyes {
+	if supervised && g.Policy().FourEyes {
 		id, err := g.approved(auth.NewContext(ctx, auth.Access{Subject: s, Action: rule.Action}), s, method, request.(proto.Message))
 		if err != nil {
 			entry.Outcome, entry.Status, entry.Reason = denied, status.Code(err).String(), status.Convert(err).Message()

@@ -28,8 +28,6 @@ const processName, keyNamePrefix = "payhub", auth.KeyPrefix
 // Config says which credentials a guard accepts.
 type Config struct {
 	Policy *auth.Policy
-	// OwnCertificate reports whether a certificate is the node's own; nil if none is.
-	OwnCertificate func(*x509.Certificate) bool
 	// OIDC is nil if tokens are not accepted.
 	OIDC *OIDC
 	// KeyFile holds API keys and CRLFile certificate revocation lists. Both are optional, and are reloaded when they change.
@@ -42,7 +40,6 @@ type Config struct {
 // Guard is safe for concurrent use.
 type Guard struct {
 	inForce   atomic.Pointer[policyInForce]
-	ownCert   func(*x509.Certificate) bool
 	provider  *provider
 	sessions  *sessions
 	keys      *watched[keyIndex]
@@ -61,7 +58,7 @@ type Guard struct {
 // New reads the files of a configuration. It does not call the identity provider, so a node starts while that is down.
 func New(c Config) (g *Guard, err error) {
 	g = &Guard{
-		ownCert: c.OwnCertificate, Trail: newTrail(c.Log),
+		Trail: newTrail(c.Log),
 		token: rand.Text(), process: auth.NewSubject(processName, "process", auth.Assignment{Role: auth.Hub}),
 	}
 	g.process.Internal = true
@@ -130,7 +127,7 @@ func (g *Guard) authenticate(ctx context.Context, state *tls.ConnectionState, au
 	case len(authorization) > 0 && (g.provider != nil || g.keys != nil): // under plain mTLS the header may be a proxy's
 		return g.bearer(ctx, authorization)
 	case certificate != nil:
-		return g.Policy().Certificate(certificate.Subject.CommonName, g.ownCert != nil && g.ownCert(certificate)), nil
+		return g.Policy().Certificate(certificate.Subject.CommonName), nil
 	}
 	return nil, errNoCredential
 }

@@ -41,7 +41,7 @@ func newGuard(tb testing.TB, groupsClaim, crl string) (*Guard, *authtest.Provide
 	idp := authtest.NewProvider(tb)
 	idp.Issuer = "https://idp.test"
 	g, err := New(Config{
-		Policy: &auth.Policy{Strict: true, Bindings: []auth.Binding{{Assignment: auth.Assignment{Role: auth.Worker}, Groups: []string{"worker"}}}},
+		Policy: &auth.Policy{Bindings: []auth.Binding{{Assignment: auth.Assignment{Role: auth.Worker}, Groups: []string{"worker"}}}},
 		OIDC:   &OIDC{Issuer: idp.Issuer, Audience: authtest.Audience, GroupsClaim: groupsClaim, Client: &http.Client{Transport: direct{idp}}},
 		Log:    slog.New(slog.DiscardHandler), CRLFile: crl,
 	})

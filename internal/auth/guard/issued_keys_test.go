@@ -14,7 +14,7 @@ import (
 
 func TestIssuedKeysAreReadSparinglyAndFailClosed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		g, err := New(Config{Policy: &auth.Policy{Strict: true}, Log: slog.New(slog.DiscardHandler)})
+		g, err := New(Config{Policy: &auth.Policy{}, Log: slog.New(slog.DiscardHandler)})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -11,9 +11,7 @@ import (
 )
 
 // mustNameMoneyJobs reports whether a subject may touch only the money jobs that its grants name.
-func mustNameMoneyJobs(p *auth.Policy, s *auth.Subject) bool {
-	return p.NamedMoneyJobs && !slices.Contains(s.Roles, auth.Hub)
-}
+func mustNameMoneyJobs(s *auth.Subject) bool { return !slices.Contains(s.Roles, auth.Hub) }
 
 // checkMoneyJobs denies the activation of a money job that the subject is not granted by name. A journal entry can say all that the
 // report of a money task can, so writing one needs the grant of all money tasks.
@@ -35,14 +33,14 @@ func checkMoneyJobs(s *auth.Subject, request any) error {
 	if !auth.IsMoneyJob(needed) || s.Names(needed) {
 		return nil
 	}
-	return fmt.Errorf("%q needs the role worker with %.100q in its jobTypes (gateway.security.moneyJobs is named)", s.Name, needed)
+	return fmt.Errorf("%q needs the role worker with %.100q in its jobTypes", s.Name, needed)
 }
 
 // jobTypesFor returns the job types to which a job command is limited; nil if there is no limit. Only the partition knows a key's type.
-func jobTypesFor(p *auth.Policy, s *auth.Subject, request any, supervised bool) []string {
+func jobTypesFor(s *auth.Subject, request any, supervised bool) []string {
 	allowed := s.DirectJobTypes(auth.FinishJobs)
 	_, givesRetries := request.(*gatewaypb.UpdateJobRetriesRequest)
-	if !mustNameMoneyJobs(p, s) || supervised && givesRetries {
+	if !mustNameMoneyJobs(s) || supervised && givesRetries {
 		return allowed
 	}
 	return s.WithoutUnnamedMoneyJobs(allowed)
@@ -59,10 +57,10 @@ func maySkipApproval(action auth.Action, request any) bool {
 const announcements = "job.sendings"
 
 // checkKeys denies the commands that write an idempotency key. The hub finds payments, held batches and its registers by such keys, and
-// trusts the variables of the instance that a key leads to. Without roles nothing is checked, because a remote hub looks like a worker.
-func checkKeys(p *auth.Policy, s *auth.Subject, method string, request any) error {
+// trusts the variables of the instance that a key leads to.
+func checkKeys(s *auth.Subject, method string, request any) error {
 	rule, _ := ruleOf(method)
-	if !p.ReservedKeys || !p.Strict || rule.Action != auth.Journal {
+	if rule.Action != auth.Journal {
 		return nil
 	}
 	if bind, ok := request.(*enginepb.BindRequest); ok && bind.GetKey().GetApi() == announcements {
@@ -71,6 +69,5 @@ func checkKeys(p *auth.Policy, s *auth.Subject, method string, request any) erro
 	if slices.Contains(s.Roles, auth.Hub) || s.ServesMoneyJobs() {
 		return nil
 	}
-	return fmt.Errorf("%q may not write idempotency keys: under gateway.security.paymentStarts, only the hub and the workers of "+
-		"money jobs do", s.Name)
+	return fmt.Errorf("%q may not write idempotency keys: only the hub and the workers of money jobs do", s.Name)
 }

@@ -18,6 +18,8 @@ type Start struct {
 	Event         string
 	Conditional   bool
 	Variables     string
+	// ByChannel is true if the caller may start the tenants' payment flows.
+	ByChannel bool
 }
 
 // StartCheck reports whether a start is a payment. An error denies it.
@@ -63,14 +65,14 @@ func startsOf(request any) (starts []Start) {
 	return starts
 }
 
-// paymentFlow returns the payment flow that a request starts past the payment API, or "". Without roles nothing is checked, because
-// a remote hub cannot be told from a worker.
+// paymentFlow returns the payment flow that a request starts past the payment API, or "".
 func (g *Guard) paymentFlow(ctx context.Context, s *auth.Subject, request any) (flow string, err error) {
 	check := g.starts.Load()
-	if check == nil || !g.Policy().Strict || slices.Contains(s.Roles, auth.Hub) {
+	if check == nil || slices.Contains(s.Roles, auth.Hub) {
 		return "", nil
 	}
 	for _, one := range startsOf(request) {
+		one.ByChannel = s.May(auth.StartPayments, auth.Resource{})
 		payment, err := (*check)(ctx, one)
 		if err != nil {
 			return "", err

@@ -245,13 +245,6 @@ func (s *Source) DNSNames() []string {
 	return nil
 }
 
-// SameNames tells whether a certificate is of the same subject and for the same DNS names as the one in force: it is this one, or one that
-// it replaced while connections were open.
-func (s *Source) SameNames(c *x509.Certificate) bool {
-	own := s.current.Load().leaf
-	return own != nil && bytes.Equal(own.RawSubject, c.RawSubject) && slices.Equal(own.DNSNames, c.DNSNames)
-}
-
 // CheckMutual tells why a peer that has the same authorities would not accept this certificate,
 // both when it calls and when it is called: what nodes of one cluster need of each other.
 func (s *Source) CheckMutual() error {

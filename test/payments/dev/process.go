@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"syscall"
@@ -75,6 +76,9 @@ func FreePorts() []string { return executable.FreePorts() }
 func launch(t testing.TB, data string, args []string, parts ...hub.Option) (*Process, bool) {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "addresses.json")
+	if args[0] == "server" { // A test's own flags follow, and so take precedence.
+		args = slices.Insert(slices.Clone(args), 1, "--gateway.security.mode", "none", "--audit.waived", "true")
+	}
 	args = append(append(args[:len(args):len(args)], "--addresses-file", file), FreePorts()...)
 	p := &Process{Data: data, t: t}
 	if hubtest.InProcess() {

@@ -21,9 +21,6 @@ import (
 	"github.com/payhub/payhub/engine/feel"
 )
 
-// hostOfInit is the only host that the settings of `payhub init` allow, until their user lists the real ones.
-const hostOfInit = "none.invalid"
-
 func isREST(jobType string) bool { return jobType == rest.JobType || jobType == rest.JobTypeCamunda }
 
 // restInput is the part of a REST task's input that a case needs.
@@ -39,8 +36,9 @@ func restInputOf(w *work) (in restInput) {
 
 // restOptions returns the connector's options for a task, and whether they forbid one of its hosts. It warns if it cannot apply them.
 func (r *run) restOptions(w *work) (o rest.Options, forbidden bool) {
+	anyHost := rest.Options{Hosts: []string{"*"}}
 	if r.settings == nil {
-		return o, false
+		return anyHost, false
 	}
 	in := restInputOf(w)
 	o.Hosts = r.settings.Connectors.HTTP.Hosts
@@ -49,7 +47,7 @@ func (r *run) restOptions(w *work) (o rest.Options, forbidden bool) {
 		forbidden = r.forbids(o, w, in.Authentication.OAuthTokenEndpoint) || forbidden
 	}
 	if !forbidden {
-		o.Hosts = nil // The connector would also reject a host of which the case has only warned.
+		o = anyHost // The connector would also reject a host of which the case has only warned.
 	}
 	return o, forbidden
 }
@@ -60,11 +58,11 @@ func (r *run) forbids(o rest.Options, w *work, target string) bool {
 	origin, _, _ := strings.Cut(strings.Join(parts[:min(len(parts), 3)], "/"), "?")
 	address, err := url.Parse(origin)
 	switch {
-	case len(o.Hosts) == 0:
+	case slices.Contains(o.Hosts, "*"):
 	case secret.Refers(origin):
 		r.warn("the host of %s is in a secret, so connectors.http.hosts was not applied", w.element)
 	case err != nil || address.Hostname() == "" || o.Allows(address.Hostname()):
-	case r.Setup.Settings == "init" && slices.Equal(o.Hosts, []string{hostOfInit}):
+	case r.Setup.Settings == "init" && len(o.Hosts) == 0:
 		r.warn("%s calls %s: list that host in your hub's connectors.http.hosts", w.element, address.Hostname())
 	default:
 		r.warn("%s throws %s, because connectors.http.hosts does not list %s", w.element, rest.CodeForbidden, address.Hostname())

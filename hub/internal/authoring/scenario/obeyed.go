@@ -28,6 +28,7 @@ var irrelevantSettings = []string{
 	"engine.snapshot", "grpc", "http", "management", "node", "gossip", "scheme", "callbacks", "gateway", "operations", "backup", "roles",
 	"exporters", "audit", "tracing", "shutdown", "mask", "log",
 	"hub.gateway", "hub.security", "hub.key", "hub.jobWait", "hub.maxJobs", "hub.callbackProxy", "hub.peers",
+	"connectors.plaintextHosts",
 	"connectors.clients", "connectors.secrets", "connectors.http.certificates", "connectors.custom", "connectors.mail", "connectors.webhook",
 	"tenant.clients", "tenant.conflictStatus", "tenant.country", "tenant.collectionKeys", "tenant.directory",
 	"tenant.signature", "tenant.callbacks", "tenant.accountSystem", "tenant.rails", "tenant.mojaloop", "tenant.gsma", "tenant.mpesa",

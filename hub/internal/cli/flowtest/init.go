@@ -8,7 +8,6 @@ import (
 
 	"github.com/payhub/payhub/hub/internal/cli/install"
 	"github.com/payhub/payhub/hub/internal/config"
-	"github.com/payhub/payhub/hub/internal/server"
 )
 
 // Init is the name of the settings that `payhub init --tenants greenbank,bluebank` writes.
@@ -17,8 +16,8 @@ const Init = "init"
 var initSettings = sync.OnceValues(func() (*config.Loaded, error) {
 	made, err := install.Plan(install.Options{
 		Target: install.Local, Dir: "/payhub", Nodes: 1, Tenants: []string{"greenbank", "bluebank"},
-		Users:   install.Users{Operators: []string{"operator"}, Approvers: []string{"approver"}, Administrators: []string{"admin"}},
-		Actions: server.ApprovableActions(), Now: time.Now(),
+		Users: install.Users{Operators: []string{"operator"}, Approvers: []string{"approver"}, Administrators: []string{"admin"}},
+		Now:   time.Now(),
 	})
 	if err != nil {
 		return nil, err

@@ -14,12 +14,11 @@ import (
 )
 
 // unadvised are the settings of payhub init that are a matter of taste, or whose defaults do the same.
-var unadvised = []string{"log.format", "hub.defaultFlows", "hub.tenants.reconciliation.timeZone"}
+var unadvised = []string{"log.format", "hub.tenants.reconciliation.timeZone"}
 
 // A setting that the template gains must get a finding or advice, or an existing installation would never learn of it.
 func TestTheDoctorMentionsEachSettingThatInitWrites(t *testing.T) {
 	o := optionsFor(t, Local)
-	o.Actions = allActions
 	files := planned(t, o)
 	must(t, Write(o.Dir, files))
 	// remarks counts the findings and the advice for a node that lacks one setting.
@@ -42,7 +41,7 @@ func TestTheDoctorMentionsEachSettingThatInitWrites(t *testing.T) {
 	if err != nil || advice > 0 {
 		t.Fatalf("a new installation gets advice on %d settings, and the error %v", advice, err)
 	}
-	usual, err := usualSettings(allActions)
+	usual, err := usualSettings()
 	must(t, err)
 	for _, name := range settingNames(usual, "") {
 		findings, advice, err := remarks(name)
@@ -69,7 +68,7 @@ func removeSetting(section map[string]any, name string) {
 func settingNames(section map[string]any, prefix string) (names []string) {
 	for key, value := range section {
 		inner, isSection := value.(map[string]any)
-		if isSection && !strings.HasPrefix(key, "maxExplained") { // Those have a key for each currency.
+		if isSection {
 			names = append(names, settingNames(inner, prefix+key+".")...)
 		} else {
 			names = append(names, prefix+key)

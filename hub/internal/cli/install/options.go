@@ -47,8 +47,6 @@ type Options struct {
 	FirstPort        int
 	Image, Namespace string
 	Users            Users
-	// Actions are the kinds of operator action that will need an approval.
-	Actions []string
 	// Owner is the uid:gid that owns Dir, as which the containers of Compose run.
 	Owner string
 	Now   time.Time

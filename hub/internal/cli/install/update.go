@@ -20,7 +20,7 @@ const (
 type Change struct {
 	State string `json:"state"`
 	File  string `json:"file"`
-	// Setting is empty for a whole file. One of the tenants has the same name for each of them, such as hub.tenants.fees.maxPercent.
+	// Setting is empty for a whole file. One of the tenants has the same name for each of them, such as hub.tenants.reconciliation.
 	Setting string `json:"setting,omitempty"`
 	Tenant  string `json:"tenant,omitempty"`
 	// Detail is the setting's value in JSON, or what happens to the file.
@@ -38,10 +38,10 @@ type Update struct {
 	nodeFiles, otherFiles map[string][]byte
 }
 
-// PlanUpdate changes nothing. enable has the offered settings to apply, and actions is as in [Options].
-func (f *Folder) PlanUpdate(enable, actions []string) (*Update, error) {
+// PlanUpdate changes nothing. enable has the offered settings to apply.
+func (f *Folder) PlanUpdate(enable []string) (*Update, error) {
 	u := &Update{Changes: []Change{}, folder: f, nodeFiles: map[string][]byte{}, otherFiles: map[string][]byte{}}
-	usual, err := usualSettings(actions)
+	usual, err := usualSettings()
 	if err != nil {
 		return nil, err
 	}

@@ -14,19 +14,16 @@ import (
 // harmless are the settings that an update adds without a request. Any other one that the template gains is only offered.
 var harmless = []string{"engine.commitDelay", "backup.incremental"}
 
-const (
-	tenantsSetting   = "hub.tenants"
-	approvalsSetting = "operations.fourEyes"
-)
+const tenantsSetting = "hub.tenants"
 
 // usualSettings returns the settings that all new installations have in common, with those of one tenant as hub.tenants. It compares two
 // that differ in every option, so the template is the only list of them.
-func usualSettings(actions []string) (map[string]any, error) {
+func usualSettings() (map[string]any, error) {
 	var trees [2]map[string]any
 	for i, name := range []string{"a", "b"} {
 		o := Options{
 			Target: Local, Dir: "/" + name, Nodes: 1 + i, FirstPort: 2000 + 1000*i, Tenants: []string{name}, Postgres: "postgres://" + name,
-			Users: Users{[]string{name + "1"}, []string{name + "2"}, []string{name + "3"}}, Actions: actions, Now: time.Unix(0, 0),
+			Users: Users{[]string{name + "1"}, []string{name + "2"}, []string{name + "3"}}, Now: time.Unix(0, 0),
 		}
 		made, err := Plan(o)
 		if err != nil {
@@ -64,10 +61,10 @@ func hasSetting(section map[string]any, name string) (found bool) {
 	return found
 }
 
-// addition is a key that a section lacks, or with an empty key, the entries that a list lacks.
+// addition is a key that a section lacks.
 type addition struct {
 	setting, tenant string
-	// path leads to the section or the list, and has keys and indexes.
+	// path leads to the section, and has keys and indexes.
 	path  []any
 	key   string
 	value any
@@ -87,12 +84,6 @@ func missingFrom(own, usual map[string]any, at addition) (missing []addition) {
 			missing = append(missing, missingFromTenants(list, usualSection, inner)...)
 		case !isSet:
 			missing = append(missing, addition{setting: inner.setting, tenant: at.tenant, path: at.path, key: key, value: usual[key]})
-		case inner.setting == approvalsSetting:
-			kinds, _ := usual[key].([]any)
-			if kinds = slices.DeleteFunc(slices.Clone(kinds), func(kind any) bool { return slices.Contains(list, kind) }); len(kinds) > 0 {
-				inner.value = kinds
-				missing = append(missing, inner)
-			}
 		case isSection:
 			missing = append(missing, missingFrom(section, usualSection, inner)...)
 		}

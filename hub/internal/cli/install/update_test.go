@@ -12,13 +12,11 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-var allActions = []string{"recover", "refund"}
-
 func updated(t *testing.T, dir string, enable ...string) (lines []string) {
 	t.Helper()
 	f, err := Open(dir)
 	must(t, err)
-	u, err := f.PlanUpdate(enable, allActions)
+	u, err := f.PlanUpdate(enable)
 	must(t, err)
 	must(t, u.Apply())
 	for _, c := range u.Changes {
@@ -30,14 +28,14 @@ func updated(t *testing.T, dir string, enable ...string) (lines []string) {
 
 // earlier lacks some settings, and has a user's edits.
 var earlier = strings.NewReplacer(
-	"commitDelay: 25ms\n", "# Our own note.\n", "incremental: true\n", "\n", "compareSuspense: true\n", "\n", "partialRefunds: true\n", "\n",
-	`"recover", `, "", "maxPercent: 25", "maxPercent: 3",
+	"commitDelay: 25ms\n", "# Our own note.\n", "incremental: true\n", "\n", "thinAfter: 24h\n", "\n",
+	"reconciliation: {timeZone: UTC}\n", "\n", "retention: 168h", "retention: 72h",
 )
 
 func TestAnUpdateKeepsEditsAndAddsNoRuleUnasked(t *testing.T) {
 	for _, target := range Targets() {
 		o := optionsFor(t, target)
-		o.Actions, o.Owner, o.Tenants, o.FirstPort = allActions, "1:2", []string{"a", "b"}, 20000
+		o.Owner, o.Tenants, o.FirstPort = "1:2", []string{"a", "b"}, 20000
 		if target == Systemd || target == Helm {
 			o.FirstPort = 0
 		}
@@ -51,9 +49,7 @@ func TestAnUpdateKeepsEditsAndAddsNoRuleUnasked(t *testing.T) {
 		f := &Folder{dir: o.Dir}
 
 		got := slices.DeleteFunc(updated(t, o.Dir), func(line string) bool { return line == "applied verify-audit.sh" })
-		offers := []string{
-			"offered hub.tenants.partialRefunds", "offered hub.tenants.reconciliation.compareSuspense", "offered operations.fourEyes",
-		}
+		offers := []string{"offered backup.thinAfter", "offered hub.tenants.reconciliation"}
 		applied := []string{"applied backup.incremental", "applied engine.commitDelay", "applied restore.sh"}
 		if want := append(applied, offers...); !slices.Equal(got, want) {
 			t.Errorf("%s: the changes are %q, want %q", target, got, want)
@@ -61,11 +57,11 @@ func TestAnUpdateKeepsEditsAndAddsNoRuleUnasked(t *testing.T) {
 		if got := updated(t, o.Dir); !slices.Equal(got, offers) {
 			t.Errorf("%s: a second update has %q", target, got)
 		}
-		updated(t, o.Dir, "hub.tenants", "operations.fourEyes")
+		updated(t, o.Dir, "hub.tenants", "backup.thinAfter")
 		var has, want any
 		text := f.text(t, settingsFile)
 		must(t, yaml.Unmarshal([]byte(text), &has))
-		must(t, yaml.Unmarshal([]byte(strings.ReplaceAll(string(files[settingsFile]), "maxPercent: 25", "maxPercent: 3")), &want))
+		must(t, yaml.Unmarshal([]byte(strings.ReplaceAll(string(files[settingsFile]), "retention: 168h", "retention: 72h")), &want))
 		if diff := cmp.Diff(want, has); diff != "" || !strings.Contains(text, "# Our own note.") {
 			t.Errorf("%s: %s\n%s", target, diff, text)
 		}
@@ -79,7 +75,6 @@ func TestAnUpdateKeepsEditsAndAddsNoRuleUnasked(t *testing.T) {
 
 func TestAnUpdateLeavesAnEditedScript(t *testing.T) {
 	o := optionsFor(t, Local)
-	o.Actions = allActions
 	f := written(t, o)
 	script := f.text(t, "restore.sh")
 	must(t, os.WriteFile(filepath.Join(o.Dir, "restore.sh"), []byte("our own"), 0o700))
@@ -87,7 +82,7 @@ func TestAnUpdateLeavesAnEditedScript(t *testing.T) {
 	if !slices.Equal(got, []string{"manual restore.sh"}) || f.text(t, "restore.sh") != "our own" || f.text(t, "new-restore.sh") != script {
 		t.Errorf("the changes are %q", got)
 	}
-	if _, err := f.PlanUpdate([]string{"hub.tenants.checks.strikt"}, allActions); err == nil {
+	if _, err := f.PlanUpdate([]string{"hub.tenants.checks.strikt"}); err == nil {
 		t.Error("a misspelt setting is accepted")
 	}
 }

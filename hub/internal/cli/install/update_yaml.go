@@ -2,7 +2,6 @@ package install
 
 import (
 	"reflect"
-	"slices"
 	"strings"
 
 	"github.com/goccy/go-yaml"
@@ -38,16 +37,11 @@ func valueAt(tree any, path []any) any {
 	return tree
 }
 
-// addTo makes the addition in decoded settings. New entries of a list come first.
+// addTo makes the addition in decoded settings.
 func (a addition) addTo(tree any) bool {
-	path, key, value := a.path, a.key, a.value
-	if key == "" {
-		list, _ := valueAt(tree, path).([]any)
-		path, key, value = path[:len(path)-1], path[len(path)-1].(string), slices.Concat(a.value.([]any), list)
-	}
-	section, ok := valueAt(tree, path).(map[string]any)
+	section, ok := valueAt(tree, a.path).(map[string]any)
 	if ok {
-		section[key] = value
+		section[a.key] = a.value
 	}
 	return ok
 }
@@ -55,16 +49,7 @@ func (a addition) addTo(tree any) bool {
 // candidates returns the text with the addition after each opening bracket, and before each line that is no comment, at its indentation.
 // It leaves out the places before the first mention of the addition's section.
 func (a addition) candidates(text string) (candidates []string) {
-	var entries []string
-	bracket, marker := "{", ""
-	if a.key == "" {
-		bracket, marker = "[", "- "
-		for _, entry := range a.value.([]any) {
-			entries = append(entries, flowText(entry))
-		}
-	} else {
-		entries = []string{a.key + ": " + flowText(a.value)}
-	}
+	entry := a.key + ": " + flowText(a.value)
 	at := 0
 	for _, step := range a.path {
 		if key, isKey := step.(string); isKey {
@@ -72,8 +57,8 @@ func (a addition) candidates(text string) (candidates []string) {
 		}
 	}
 	for ; at < len(text); at++ {
-		if strings.HasPrefix(text[at:], bracket) {
-			candidates = append(candidates, text[:at+1]+strings.Join(entries, ", ")+", "+text[at+1:])
+		if text[at] == '{' {
+			candidates = append(candidates, text[:at+1]+entry+", "+text[at+1:])
 		}
 		if text[at] != '\n' {
 			continue
@@ -83,8 +68,7 @@ func (a addition) candidates(text string) (candidates []string) {
 		if strings.HasPrefix(strings.TrimSpace(line), "#") && at > len(line) {
 			continue
 		}
-		start := "\n" + nextIndent(text[at+1:]) + marker
-		candidates = append(candidates, text[:at]+start+strings.Join(entries, start)+text[at:])
+		candidates = append(candidates, text[:at]+"\n"+nextIndent(text[at+1:])+entry+text[at:])
 	}
 	return candidates
 }

@@ -16,7 +16,6 @@ import (
 
 	"github.com/payhub/payhub/hub/internal/cli/install"
 	"github.com/payhub/payhub/hub/internal/cli/kit"
-	"github.com/payhub/payhub/hub/internal/server"
 )
 
 // InitCommand builds `payhub init`.
@@ -121,7 +120,7 @@ func writeInstallation(a *kit.App, dir string, o install.Options) (err error) {
 	if o.Dir, err = filepath.Abs(dir); err != nil {
 		return kit.Failed("init", err.Error(), "")
 	}
-	o.Actions, o.Now, o.Owner = server.ApprovableActions(), time.Now(), fmt.Sprintf("%d:%d", os.Getuid(), os.Getgid())
+	o.Now, o.Owner = time.Now(), fmt.Sprintf("%d:%d", os.Getuid(), os.Getgid())
 	made, err := install.Plan(o)
 	if err != nil {
 		return kit.Usage("init", err.Error(), "see payhub init --help")

@@ -12,7 +12,6 @@ import (
 
 	"github.com/payhub/payhub/hub/internal/cli/install"
 	"github.com/payhub/payhub/hub/internal/cli/kit"
-	"github.com/payhub/payhub/hub/internal/server"
 )
 
 // updateRequest has the flags of payhub init --update.
@@ -45,7 +44,7 @@ func (r *updateRequest) run(a *kit.App, c *cobra.Command, dir string) error {
 	if err != nil {
 		return kit.Failed("init", err.Error(), "name a folder that payhub init has written")
 	}
-	update, err := folder.PlanUpdate(r.enable, server.ApprovableActions())
+	update, err := folder.PlanUpdate(r.enable)
 	if err == nil && !r.dryRun {
 		err = update.Apply()
 	}

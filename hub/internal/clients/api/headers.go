@@ -90,19 +90,8 @@ func (a *API) caller(r *http.Request, names ...string) (tenant.Tenant, *Problem)
 	if err := auth.CheckTenant(r.Context(), t.ID); err != nil {
 		return tenant.Tenant{}, problem(http.StatusForbidden, codeForbidden, err.Error()).at(headerTenant)
 	}
-	if _, admitted := auth.FromContext(r.Context()); !admitted && !t.SpokenForBy(nameShown(r)) { // an API on a listener of its own
-		return tenant.Tenant{}, problem(http.StatusForbidden, codeForbidden, "the client certificate is not one of the tenant's clients").at(headerTenant)
-	}
 	rejection.Note(r.Context()).Tenant = t.ID
 	return t, nil
-}
-
-// nameShown is the common name of the certificate that the caller has shown and the listener has verified; else "".
-func nameShown(r *http.Request) string {
-	if r.TLS == nil || len(r.TLS.VerifiedChains) == 0 {
-		return ""
-	}
-	return r.TLS.VerifiedChains[0][0].Subject.CommonName
 }
 
 // correlation is the caller's own id of a request.

@@ -76,8 +76,6 @@ type Tenant struct {
 	Routes []Route
 	// Limited is true if it limits its payers, which only a flow with legs does.
 	Limited bool
-	// Clients are the common names of the certificates that speak for it; empty is every one that the listener lets in.
-	Clients []string
 
 	// Flows names the process of each further purpose; {dfspid} in it stands for the tenant's id. PurposeTransfer is Flow.
 	Flows map[string]string
@@ -135,11 +133,6 @@ func (t Tenant) FlowFor(purpose string) (id string, ok bool) {
 
 // Binds reports whether the tenant's settings name the flow of a purpose.
 func (t Tenant) Binds(purpose string) bool { return slices.Contains(t.Bound, purpose) }
-
-// SpokenForBy tells whether who has shown a certificate of this common name may speak for the tenant.
-func (t Tenant) SpokenForBy(name string) bool {
-	return len(t.Clients) == 0 || name != "" && slices.Contains(t.Clients, name)
-}
 
 // Expand puts a tenant's id in the place of {dfspid} in the name of a flow.
 func Expand(flow, tenantID string) string { return strings.ReplaceAll(flow, "{dfspid}", tenantID) }

@@ -1,13 +1,9 @@
 package backoffice_test
 
 import (
-	"crypto/tls"
-	"crypto/x509"
-	"crypto/x509/pkix"
 	"encoding/json"
 	"errors"
 	"net/http"
-	"net/http/httptest"
 	"slices"
 	"strings"
 	"testing"
@@ -404,53 +400,6 @@ func TestAStoreThatIsAway(t *testing.T) {
 		if got := d.call("GET", path, ""); got.status != 503 || !strings.Contains(got.text, "payments continue unless") {
 			t.Errorf("%s: %d %s", path, got.status, got.text)
 		}
-	}
-}
-
-func TestWhoHasACertificate(t *testing.T) {
-	gate := backoffice.Certificates("grace")
-	request := func(name string) *http.Request {
-		r := httptest.NewRequest("GET", "/", nil)
-		if name != "" {
-			r.TLS = &tls.ConnectionState{VerifiedChains: [][]*x509.Certificate{{{Subject: pkix.Name{CommonName: name}}}}}
-		}
-		return r
-	}
-	if actor, err := gate(request("grace"), backoffice.Money); err != nil || actor != "grace" {
-		t.Errorf("%q %v", actor, err)
-	}
-	for _, name := range []string{"", "a channel"} {
-		for _, needs := range []backoffice.Permission{backoffice.Read, backoffice.Repair} {
-			if _, err := gate(request(name), needs); err == nil {
-				t.Errorf("%q may %s", name, needs)
-			}
-		}
-	}
-	if _, err := backoffice.Certificates()(request("grace"), backoffice.Repair); err == nil {
-		t.Error("somebody acts although nobody is named")
-	}
-}
-
-// There are no sessions that could be stolen: what an operator's browser sends proves nothing without the key of its certificate, and
-// whoever is taken out of operations.operators is nobody from then on.
-func TestACopiedRequestIsWorthNothing(t *testing.T) {
-	copied := httptest.NewRequest("POST", "/api/v1/transfers/x/refund", nil)
-	for name, value := range map[string]string{"Cookie": "session=grace", "Authorization": "Bearer grace", "X-Operator": "grace", "X-Forwarded-Client-Cert": `Subject="CN=grace"`} {
-		copied.Header.Set(name, value)
-	}
-	for _, shown := range []*tls.ConnectionState{
-		nil, {}, {PeerCertificates: []*x509.Certificate{{Subject: pkix.Name{CommonName: "grace"}}}}, // shown, and not verified
-	} {
-		copied.TLS = shown
-		for _, needs := range []backoffice.Permission{backoffice.Read, backoffice.Repair, backoffice.Money, backoffice.Approve} {
-			if actor, err := backoffice.Certificates("grace")(copied, needs); err == nil {
-				t.Errorf("with %+v it is %q, who may %s", shown, actor, needs)
-			}
-		}
-	}
-	copied.TLS = &tls.ConnectionState{VerifiedChains: [][]*x509.Certificate{{{Subject: pkix.Name{CommonName: "grace"}}}}}
-	if actor, err := backoffice.Certificates("ada")(copied, backoffice.Read); err == nil {
-		t.Errorf("taken out of the list, it is %q", actor)
 	}
 }
 

@@ -2,10 +2,8 @@ package backoffice
 
 import (
 	"errors"
-	"fmt"
 	"net/http"
 	"regexp"
-	"slices"
 	"strings"
 	"sync"
 
@@ -74,24 +72,6 @@ func ReadOnly(_ *http.Request, needs Permission) (string, error) {
 		return "", errNobody
 	}
 	return "", nil
-}
-
-// Certificates lets those read and act whose client certificate, which the listener has verified, has one of some common names;
-// nobody else. Without a name everybody reads and nobody acts.
-func Certificates(operators ...string) Gate {
-	if len(operators) == 0 {
-		return ReadOnly
-	}
-	return func(r *http.Request, _ Permission) (string, error) {
-		if r.TLS == nil || len(r.TLS.VerifiedChains) == 0 {
-			return "", errors.New("a client certificate is required")
-		}
-		name := r.TLS.VerifiedChains[0][0].Subject.CommonName
-		if !slices.Contains(operators, name) {
-			return "", fmt.Errorf("%q is not in operations.operators", name)
-		}
-		return name, nil
-	}
 }
 
 // headerOperator names who acts, where nothing proves it.

@@ -27,10 +27,7 @@ type namedStart struct {
 
 // startNamed is [Service.start] for a request that names a grant.
 func (s *Service) startNamed(ctx context.Context, job Job, r Request) (*payment.Payment, error) {
-	switch {
-	case s.OpenGateway:
-		return nil, errOpenGateway
-	case job.Origin.Root != job.ProcessInstanceKey:
+	if job.Origin.Root != job.ProcessInstanceKey {
 		return nil, errNotOwnFlow
 	}
 	for {

@@ -33,11 +33,7 @@ type Service struct {
 	Models  *deployed.Models
 	// Retention is how long the engine keeps idempotency keys.
 	Retention time.Duration
-	// OpenGateway is true on a secured hub whose clients could start a granted process, or serve its jobs.
-	OpenGateway bool
 }
-
-var errOpenGateway = incident("a grant needs gateway.security.paymentStarts: hub and gateway.security.moneyJobs: named")
 
 // Job is a job that starts a payment.
 type Job struct {
@@ -210,8 +206,6 @@ func (s *Service) grantOf(job Job) (a authority, err error) {
 	}
 	a.reserve = func(context.Context, Plan) error { return nil } // The payment counts itself against the limit.
 	switch origin := job.Origin; {
-	case s.OpenGateway:
-		return a, errOpenGateway
 	case origin.Root != job.ProcessInstanceKey:
 		return a, incident("a grant does not cover the process %s when another one calls it", job.ProcessID)
 	case origin.ScheduledAt != "":

@@ -55,29 +55,14 @@ const (
 
 var errUnlisted = errors.New("the operations store does not list the process, so it is not deployed or the store is behind")
 
-// Wrapper returns a process that a start would run and that can make a payment although it is no payment flow itself; "" if there is
-// none. Every deployed version counts. Without a store it finds nothing.
-func (m *Models) Wrapper(ctx context.Context, s Start, isPaymentFlow func(id string) bool) (string, error) {
-	if m.store == nil {
-		return "", nil
-	}
-	g, started, err := m.started(ctx, s)
-	if err != nil {
-		return "", err
-	}
-	for _, o := range started {
-		direct := !s.byEvent() && isPaymentFlow(o.id)
-		if !direct && g.pays(o.id, isPaymentFlow, map[string]bool{}) {
-			return o.id, nil
-		}
-	}
-	return "", nil
-}
+// ErrNoStore means that the node cannot read the deployed models.
+var ErrNoStore = errors.New("this gateway has no operations store: give it one, or give the caller the role channel")
 
-// WithMoneyJob is [Models.Wrapper] for every process that can pay or has a money job, itself or in a process that it calls.
+// WithMoneyJob returns a process that a start would run and that can pay or has a money job, itself or in a process that it calls; "" if
+// there is none. Every deployed version counts.
 func (m *Models) WithMoneyJob(ctx context.Context, s Start, isMoneyJob func(jobType string) bool) (string, error) {
 	if m.store == nil {
-		return "", nil
+		return "", ErrNoStore
 	}
 	g, started, err := m.started(ctx, s)
 	if err != nil {
@@ -170,13 +155,13 @@ func (m *Models) readGraph(ctx context.Context, last *graph) (*graph, error) {
 	return g, nil
 }
 
-func (g *graph) pays(id string, isPaymentFlow func(string) bool, seen map[string]bool) bool {
+func (g *graph) pays(id string, hasMoneyJob func(string) bool, seen map[string]bool) bool {
 	if seen[id] {
 		return false
 	}
 	seen[id] = true
-	callPays := func(called string) bool { return g.pays(called, isPaymentFlow, seen) }
-	return isPaymentFlow(id) || slices.ContainsFunc(g.byID[id], func(o *outline) bool {
+	callPays := func(called string) bool { return g.pays(called, hasMoneyJob, seen) }
+	return hasMoneyJob(id) || slices.ContainsFunc(g.byID[id], func(o *outline) bool {
 		return o.mayPay || slices.ContainsFunc(o.calls, callPays)
 	})
 }

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"log/slog"
 	"net/http"
-	"slices"
 	"strconv"
 	"sync"
 
@@ -17,9 +16,7 @@ import (
 	"google.golang.org/grpc/metadata"
 
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/config"
-	"github.com/payhub/payhub/hub/internal/operators/backoffice"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/auth/guard"
 	"github.com/payhub/payhub/internal/platform/certificate"
@@ -52,19 +49,16 @@ type Control struct {
 	live config.Config
 }
 
-// Open validates the settings and logs what they leave open. It connects to nothing.
+// Open validates the settings. It connects to nothing.
 func Open(c *config.Config, o Options) (_ *Control, err error) {
 	a, s := &Control{Options: o, config: c, live: *c}, c.Gateway.Security
 	if s.Mode == "none" {
 		if o.SandboxKeys != "" {
-			a.Keys, err = guard.New(guard.Config{Policy: &auth.Policy{Strict: true}, KeyFile: o.SandboxKeys, Log: o.Log})
+			a.Keys, err = guard.New(guard.Config{Policy: &auth.Policy{}, KeyFile: o.SandboxKeys, Log: o.Log})
 		}
 		return a, err
 	}
 	g := guard.Config{KeyFile: s.APIKeys, CRLFile: s.CRL, RPCRate: s.GRPCRateLimit, Log: o.Log}
-	if !hidesHubRole(s) && o.Certificates != nil {
-		g.OwnCertificate = o.Certificates.SameNames
-	}
 	if p := s.OIDC; s.Mode == "oidc" {
 		g.OIDC = &guard.OIDC{
 			Issuer: p.Issuer, Audience: p.Audience, UsernameClaim: p.UsernameClaim, GroupsClaim: p.GroupsClaim,
@@ -72,7 +66,7 @@ func Open(c *config.Config, o Options) (_ *Control, err error) {
 			DeviceClientID: p.DeviceClientID, Client: o.ProviderClient,
 		}
 	}
-	if g.Policy, err = policy(c, o.Dev); err == nil {
+	if g.Policy, err = policy(c); err == nil {
 		a.Guard, err = guard.New(g)
 	}
 	if err != nil {
@@ -81,23 +75,16 @@ func Open(c *config.Config, o Options) (_ *Control, err error) {
 	if s.Mode == "oidc" || s.APIKeys != "" {
 		a.Keys = a.Guard
 	}
-	for _, gap := range g.Policy.Gaps() {
-		o.Log.Warn(gap)
-	}
 	return a, nil
 }
 
 // policy builds the access policy of a configuration.
-func policy(c *config.Config, dev bool) (*auth.Policy, error) {
+func policy(c *config.Config) (*auth.Policy, error) {
 	s := c.Gateway.Security
 	p := &auth.Policy{
-		Strict: s.Mode == "oidc" || len(s.Roles) > 0 || s.APIKeys != "", Dev: dev,
-		NamedMoneyJobs: true, ReservedKeys: true,
-		Lists: auth.Lists{Engine: s.Engine, Operators: c.Operations.Operators, Connectors: c.Connectors.Clients, Clients: map[string][]string{}},
-		// A gateway without a hub has no operations API, and its operators are remote hubs.
-		FourEyes: c.HasRole("hub") && len(c.Operations.FourEyes) > 0,
+		Lists:    auth.Lists{Engine: s.Engine, Operators: c.Operations.Operators, Connectors: c.Connectors.Clients, Clients: map[string][]string{}},
+		FourEyes: len(c.Operations.FourEyes) > 0,
 	}
-	p.EngineFourEyes = p.Strict && len(c.Operations.FourEyes) > 0 || p.FourEyes && slices.Contains(c.Operations.FourEyes, string(contract.ActionEngine))
 	for _, t := range c.Hub.Tenants {
 		p.Lists.Clients[t.ID] = t.Clients
 	}
@@ -117,18 +104,6 @@ func policy(c *config.Config, dev bool) (*auth.Policy, error) {
 		p.Bindings = append(p.Bindings, b)
 	}
 	return p, nil
-}
-
-// Findings reports what the configuration leaves open.
-func (a *Control) Findings() (findings []backoffice.Finding) {
-	if a.Guard == nil {
-		return nil
-	}
-	for _, gap := range a.Guard.Policy().Gaps() {
-		findings = append(findings,
-			backoffice.Finding{Level: backoffice.Wait, What: gap + ".", Cure: "Configure roles: see docs/guides/operate/access-control.md."})
-	}
-	return findings
 }
 
 // HTTP protects the HTTP listener.
@@ -235,10 +210,4 @@ func (a *Control) OwnCredentials() ([]sdk.ClientOption, error) {
 		return nil, fmt.Errorf("gateway.security: hub and connectors call this node's gateway with its own certificate: %w", err)
 	}
 	return []sdk.ClientOption{sdk.WithTLS(credentials.NewTLS(a.Certificates.Client())), sdk.WithToken(a.Guard.ProcessToken())}, nil
-}
-
-// hidesHubRole reports whether the listeners' certificate lacks the role hub. Anyone who can read its key could otherwise move
-// money with no approval and no access record.
-func hidesHubRole(s config.Security) bool {
-	return s.Mode == "oidc" || s.Mode == "mtls"
 }

@@ -2,9 +2,7 @@ package access
 
 import (
 	"errors"
-	"fmt"
 	"net/http"
-	"slices"
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/operators/backoffice"
@@ -12,9 +10,7 @@ import (
 )
 
 // anonymousOperators reports whether operators need no identity, as in payhub dev, which only this machine reaches.
-func (a *Control) anonymousOperators() bool {
-	return a.Dev && (a.Guard == nil || !a.Guard.Policy().Strict)
-}
+func (a *Control) anonymousOperators() bool { return a.Dev && a.Guard == nil }
 
 // Gate names the operator behind a request. With a guard, the route's rule has been checked before.
 func (a *Control) Gate() backoffice.Gate {
@@ -22,17 +18,14 @@ func (a *Control) Gate() backoffice.Gate {
 	case a.anonymousOperators():
 		return backoffice.Loopback
 	case a.Guard == nil:
-		return backoffice.Certificates(a.config.Operations.Operators...)
+		return backoffice.ReadOnly
 	}
 	return func(r *http.Request, needs backoffice.Permission) (string, error) {
 		access, ok := auth.FromContext(r.Context())
 		switch {
 		case !ok:
 			return "", errors.New("the request was not authenticated")
-		case needs == backoffice.Administer && !slices.Contains(access.Roles, auth.Administrator):
-			// Without roles, any certificate may use the management port, and that must not extend to the tenants' settings.
-			return "", errors.New("it needs the role administrator (without roles: a common name in operations.operators)")
-		case needs == backoffice.Repair || needs == backoffice.Money: // a handler may need more than its route
+		case needs == backoffice.Repair || needs == backoffice.Money || needs == backoffice.Administer: // a handler may need more than its route
 			return access.Name, access.Check(auth.Action(needs), auth.Resource{AnyTenant: true})
 		}
 		return access.Name, nil
@@ -56,22 +49,10 @@ func (a *Control) MayOperate(r *http.Request, _ string) error {
 	return errors.Join(repair, money)
 }
 
-// FourEyes returns the actions that the configuration lists as needing an approval.
-func (a *Control) FourEyes() ([]contract.ActionKind, error) {
-	var kinds []contract.ActionKind
+// FourEyes returns the actions that need an approval.
+func (a *Control) FourEyes() (kinds []contract.ActionKind) {
 	for _, name := range a.config.Operations.FourEyes {
-		if !slices.Contains(Approvable(), name) {
-			return nil, fmt.Errorf("operations.fourEyes: there is no action %q (use any of %v)", name, Approvable())
-		}
 		kinds = append(kinds, contract.ActionKind(name))
 	}
-	return kinds, nil
-}
-
-// Approvable lists the values of operations.fourEyes.
-func Approvable() (names []string) {
-	for _, kind := range contract.ActionKinds() {
-		names = append(names, string(kind))
-	}
-	return append(names, auth.FurtherApprovals()...)
+	return kinds
 }

@@ -24,36 +24,34 @@ func TestACertificateWithOtherNamesLocksNoOwnWorkerOut(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	for _, moneyJobs := range []string{"", "named"} {
-		ca, dir := certificatetest.NewAuthority(t, "clients"), t.TempDir()
-		files := ca.Issue(t, certificatetest.Options{Name: "payhub-gateway", DNS: []string{"localhost", "node-0"}}).Write(t, dir, ca)
-		source, err := certificate.Open(files.Cert, files.Key, files.CA, nil)
-		must(err)
-		defer source.Close()
-		roles := []config.RoleBinding{{Role: "operator", Certificates: []string{"ada"}}}
-		security := config.Security{Mode: "mtls", CA: files.CA, MoneyJobs: moneyJobs, Roles: roles}
-		c := &config.Config{Gateway: config.Gateway{Security: security}}
-		a, err := Open(c, Options{Log: slog.New(slog.DiscardHandler), Certificates: source})
-		must(err)
-		listener, err := net.Listen("tcp", "127.0.0.1:0")
-		must(err)
-		server := grpc.NewServer(a.GRPCOptions()...)
-		gatewaypb.RegisterGatewayServer(server, gatewaypb.UnimplementedGatewayServer{})
-		go server.Serve(listener)
-		defer server.Stop()
-		options, err := a.OwnCredentials()
-		must(err)
-		client, err := sdk.Dial(listener.Addr().String(), options...)
-		must(err)
-		defer client.Close()
+	ca, dir := certificatetest.NewAuthority(t, "clients"), t.TempDir()
+	files := ca.Issue(t, certificatetest.Options{Name: "payhub-gateway", DNS: []string{"localhost", "node-0"}}).Write(t, dir, ca)
+	source, err := certificate.Open(files.Cert, files.Key, files.CA, nil)
+	must(err)
+	defer source.Close()
+	roles := []config.RoleBinding{{Role: "operator", Certificates: []string{"ada"}}}
+	security := config.Security{Mode: "mtls", CA: files.CA, Roles: roles}
+	c := &config.Config{Gateway: config.Gateway{Security: security}}
+	a, err := Open(c, Options{Log: slog.New(slog.DiscardHandler), Certificates: source})
+	must(err)
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	must(err)
+	server := grpc.NewServer(a.GRPCOptions()...)
+	gatewaypb.RegisterGatewayServer(server, gatewaypb.UnimplementedGatewayServer{})
+	go server.Serve(listener)
+	defer server.Stop()
+	options, err := a.OwnCredentials()
+	must(err)
+	client, err := sdk.Dial(listener.Addr().String(), options...)
+	must(err)
+	defer client.Close()
 
-		for _, when := range []string{"before", "after"} {
-			if err := poll(t.Context(), client); status.Code(err) != codes.Unimplemented { // the guard has let it pass
-				t.Errorf("with moneyJobs %q, a poll %s the change: %v", moneyJobs, when, err)
-			}
-			ca.Issue(t, certificatetest.Options{Name: "gateway", DNS: []string{"localhost"}}).Write(t, dir, ca)
-			must(source.Reload())
+	for _, when := range []string{"before", "after"} {
+		if err := poll(t.Context(), client); status.Code(err) != codes.Unimplemented { // the guard has let it pass
+			t.Errorf("a poll %s the change: %v", when, err)
 		}
+		ca.Issue(t, certificatetest.Options{Name: "gateway", DNS: []string{"localhost"}}).Write(t, dir, ca)
+		must(source.Reload())
 	}
 }
 

@@ -74,12 +74,9 @@ func (a *Control) update(change func(*config.Config)) error {
 	defer a.mu.Unlock()
 	next := a.live
 	change(&next)
-	p, err := policy(&next, a.Dev)
+	p, err := policy(&next)
 	if err != nil {
 		return err
-	}
-	if old := a.Guard.Policy(); old.Strict { // removing the last role must not admit every certificate
-		p.Strict, p.EngineFourEyes = true, old.EngineFourEyes
 	}
 	a.live = next
 	a.Guard.SetPolicy(p)

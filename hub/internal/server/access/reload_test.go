@@ -18,7 +18,7 @@ func TestRolesAndClientsChangeWithoutARestart(t *testing.T) {
 		t.Fatal(err)
 	}
 	may := func(action auth.Action, tenant string) bool {
-		return a.Guard.Policy().Certificate("ada", false).Check(action, auth.Resource{Tenant: tenant}) == nil
+		return a.Guard.Policy().Certificate("ada").Check(action, auth.Resource{Tenant: tenant}) == nil
 	}
 	for _, step := range []struct {
 		name             string

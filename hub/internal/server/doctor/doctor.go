@@ -32,9 +32,7 @@ type Facts struct {
 	Now    time.Time
 	// Reported are the findings of the cluster, the node and its connectors, and those for facts that could not be read.
 	Reported []Finding
-	// Actions are the kinds of operator action that can need an approval.
-	Actions []string
-	// OptionalActions are those of them that need one only if they are listed. Maker-checker covers the others by itself.
+	// OptionalActions are the kinds of operator action that need an approval only if they are listed.
 	OptionalActions []string
 	// Replicas is the cluster's replication factor, and DataFormat its format; 0 on a node that cannot tell.
 	Replicas, DataFormat, NewestFormat int

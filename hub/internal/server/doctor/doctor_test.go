@@ -14,26 +14,24 @@ var now = time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)
 
 func healthy() Facts {
 	daily := config.Reconciliation{Daily: "02:00"}
-	strict := config.Checks{LedgerRestarts: true}
 	c := &config.Config{
 		Roles: []string{"engine", "gateway", "hub", "connectors"}, Engine: config.Engine{ClusterSize: 3},
 		Node:       config.Peer{Security: config.Certificates{Cert: "node.crt"}},
-		Gateway:    config.Gateway{Security: config.Security{Mode: "mtls", MoneyJobs: "named", Roles: []config.RoleBinding{{Role: "approver"}}}},
+		Gateway:    config.Gateway{Security: config.Security{Mode: "mtls", Roles: []config.RoleBinding{{Role: "approver"}}}},
 		Operations: config.Operations{Store: "postgres://db", FourEyes: []string{"refund", "engine"}, Retention: time.Hour},
 		Backup:     config.Backup{Store: "/backups", Interval: time.Hour, Retention: time.Hour, Recipients: []string{"age1"}},
-		Mask:       config.Mask{Mode: "on", Fields: []string{"usual", "unlisted"}},
+		Mask:       config.Mask{Mode: "on"},
 		Connectors: config.Connectors{HTTP: config.REST{Hosts: []string{"api.example"}}},
 		Hub: config.Hub{
 			Tenants: []config.Tenant{
-				{ID: "a", DefaultPayee: "b", Reconciliation: daily, Fees: config.Fees{MaxPercent: 25}, Checks: strict},
-				{ID: "b", DefaultPayee: "a", Reconciliation: daily, Fees: config.Fees{MaxPercent: 25}, Checks: strict},
+				{ID: "a", DefaultPayee: "b", Reconciliation: daily},
+				{ID: "b", DefaultPayee: "a", Reconciliation: daily},
 			},
 		},
 	}
 	return Facts{
 		Config: c, Now: now, Replicas: 3, DataFormat: 3, NewestFormat: 3,
-		// The last three need an approval although they are not listed.
-		Actions: []string{"refund", "engine", "fund", "assign", "sign-day"}, OptionalActions: []string{"refund"},
+		OptionalActions: []string{"refund"},
 		Exporters:       []Exporter{{ID: "audit", Status: "ENABLED", Audits: true, Rebuilds: true}},
 		Certificates:    []Certificate{{"node.security.cert", now.AddDate(0, 2, 0)}},
 		Keys:            []Key{{Name: "shop", Tenants: []string{"a"}, Expires: now.AddDate(0, 1, 0)}, {Name: "shop", Expires: now}},
@@ -59,10 +57,6 @@ func TestEachFaultGivesOneFindingWithAFix(t *testing.T) {
 		"error access: Clients are not":                              func(f *Facts) { f.Config.Gateway.Security.Mode = "none" },
 		"warning retention: The operations":                          func(f *Facts) { f.Config.Operations.Retention = 0 },
 		"warning retention: Backups":                                 func(f *Facts) { f.Config.Backup.Retention = 0 },
-		"warning money-jobs":                                         func(f *Facts) { f.Config.Gateway.Security.MoneyJobs = "" },
-		"warning ledger-restarts":                                    func(f *Facts) { f.Config.Hub.Tenants[0].Checks.LedgerRestarts = false },
-		"warning unbounded-fees":                                     func(f *Facts) { f.Config.Hub.Tenants[0].Fees.MaxPercent = 0 },
-		"warning own-customers":                                      func(f *Facts) { f.Config.Hub.Tenants[0].Scheme = "mojaloop" },
 		"error recovery":                                             func(f *Facts) { f.AwaitsRecovery = true },
 		"warning node-tls":                                           func(f *Facts) { f.Config.Node = config.Peer{} },
 		"error maker-checker":                                        func(f *Facts) { f.Config.Operations.FourEyes = nil },
@@ -74,8 +68,7 @@ func TestEachFaultGivesOneFindingWithAFix(t *testing.T) {
 		"warning certificates":                                       func(f *Facts) { f.Certificates[0].Expires = now.AddDate(0, 0, 29) },
 		"error certificates":                                         func(f *Facts) { f.Certificates[0].Expires = now },
 		"warning masking: Exporters":                                 func(f *Facts) { f.Config.Mask.Mode = "off" },
-		"warning masking: Masking goes by":                           func(f *Facts) { f.Config.Mask.Fields = []string{"usual"} },
-		"warning outbound: A deployed":                               func(f *Facts) { f.Config.Connectors.HTTP.Hosts = nil },
+		"warning outbound: A deployed":                               func(f *Facts) { f.Config.Connectors.HTTP.Hosts = []string{"*"} },
 		"warning outbound: The clients":                              func(f *Facts) { f.Config.Hub.Tenants[0].Callbacks.Private = true },
 		"error replication":                                          func(f *Facts) { f.Replicas = 2 },
 		"warning data-format":                                        func(f *Facts) { f.DataFormat = 2 },
@@ -111,7 +104,6 @@ func TestEachFaultGivesOneFindingWithAFix(t *testing.T) {
 		},
 		`warning default-payee: The tenant "a" is its own`: func(f *Facts) {
 			f.Config.Hub.Tenants[0].Scheme, f.Config.Hub.Tenants[0].DefaultPayee = "mojaloop", "a"
-			f.Config.Hub.Tenants[0].Mojaloop.OwnCustomersFirst = true
 		},
 		"error recovery: After a restore": func(f *Facts) {
 			archived(time.Time{}, now)(f)

@@ -17,15 +17,11 @@ const (
 
 func (e *examination) access() {
 	s := e.Config.Gateway.Security
-	switch {
-	case s.Mode == "none":
+	if s.Mode == "none" {
 		e.find("access", Error, "Set gateway.security.mode to mtls or oidc, and assign gateway.security.roles.",
 			"Clients are not authenticated: any local program can move money.")
-	case s.Mode == "mtls" && len(s.Roles) == 0 && s.APIKeys == "":
-		e.find("access", Error, "Assign gateway.security.roles; everything else is then denied.",
-			"No roles are configured, so access is not denied by default.")
 	}
-	if e.Config.Clustered() && !e.Config.Node.Security.On() {
+	if e.Config.Clustered() && !e.Config.Node.Security.On() && !e.Config.Node.EncryptedNetwork {
 		e.find("node-tls", Warning, "Set node.security.cert, key and ca on every node, and restart the whole cluster.",
 			"Traffic between nodes, which carries payments, is not encrypted.")
 	}
@@ -44,7 +40,7 @@ func (e *examination) authority() {
 
 func (e *examination) approvals() {
 	listed := e.Config.Operations.FourEyes
-	fix := "Set operations.fourEyes to [" + strings.Join(e.Actions, ", ") + "]."
+	const fix = "Remove operations.fourEyes, so that every action needs an approval."
 	if len(listed) == 0 {
 		e.find("maker-checker", Error, fix, "One operator can refund, decide and fund without an approval.")
 		return
@@ -120,7 +116,7 @@ func (e *examination) retention() {
 }
 
 func (e *examination) outbound() {
-	if e.Config.HasRole("connectors") && len(e.Config.Connectors.HTTP.Hosts) == 0 {
+	if e.Config.HasRole("connectors") && slices.Contains(e.Config.Connectors.HTTP.Hosts, "*") {
 		e.find("outbound", Warning, "List the allowed hosts in connectors.http.hosts.", "A deployed model may call any host.")
 	}
 	for _, t := range e.Config.Hub.Tenants {

@@ -79,9 +79,6 @@ func (s *Server) tenantOf(r *http.Request) (tenant.Tenant, error) {
 	if !known {
 		return t, Invalid(headerTenant, "names no tenant of this hub")
 	}
-	if _, admitted := auth.FromContext(r.Context()); !admitted && !t.SpokenForBy("") {
-		return t, Errorf(Forbidden, "the tenant accepts only its own clients")
-	}
 	return t, nil
 }
 

@@ -52,6 +52,7 @@ func (s secured) run(site *site, args ...string) *site {
 	site.Process = dev.StartCommand(s.t, site.data, append([]string{
 		"server", "--engine.data", site.data, "--roles", "[engine, gateway, hub]", "--hub.tenants", "[greenbank]", "--connectors.clients", "[connector]",
 		"--gateway.security.mode", "mtls", "--gateway.security.cert", f.Cert, "--gateway.security.key", f.Key, "--gateway.security.ca", f.CA,
+		"--gateway.security.roles", "[{role: hub, certificates: [worker]}]",
 	}, args...)...)
 	client, err := hubtest.Dial(site.Addresses.GRPC, sdk.WithTLS(credentials.NewTLS(s.shows("worker"))))
 	if err != nil {
@@ -104,10 +105,7 @@ func TestOnlyNamedConnectorsHandInMessages(t *testing.T) {
 func testOnlyNamedConnectorsHandInMessages(t *testing.T) {
 	s := secured{t, certificatetest.NewAuthority(t, "everybody")}
 	hub := s.run(newSite(t), "--hub.tenants", "[{id: greenbank, clients: [channel]}]")
-	if !strings.Contains(hub.Log(), "gateway.security.engine is empty") {
-		t.Error("nothing is said about an engine that everybody may call")
-	}
-	if a := s.hand(hub, "channel", transferRequest("t-1")); a.Status != http.StatusForbidden || !strings.Contains(a.Body, "a common name in connectors.clients") {
+	if a := s.hand(hub, "channel", transferRequest("t-1")); a.Status != http.StatusForbidden || !strings.Contains(a.Body, "the role connector") {
 		t.Errorf("a client of the payment API: %d %s", a.Status, a.Body)
 	}
 	if a := s.post(hub, "channel", "/v2/messages/publication", `{"name":"order-paid","correlationKey":"t-1"}`); a.Status != http.StatusForbidden {
