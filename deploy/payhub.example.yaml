@@ -22,7 +22,7 @@ engine:
   heartbeat: 300ms
   # longest pause in which concurrent commands gather for one commit; it trades latency for CPU
   commitDelay: 0s
-  # shared secret that authenticates nodes without certificates
+  # shared secret that authenticates nodes without certificates; it encrypts nothing
   secret: ""
   disk:
     # free disk space in MiB below which new work is rejected
@@ -54,6 +54,8 @@ node:
   listen: "127.0.0.1:26501"
   # node address to advertise, if different from the bound one
   advertise: ""
+  # the network between the nodes is encrypted, as by WireGuard, so engine.secret is enough
+  encryptedNetwork: false
   security:
     # certificate file (PEM) for traffic between nodes; with key and ca it enables mTLS
     cert: ""
@@ -98,17 +100,17 @@ callbacks:
 
 gateway:
   security:
-    # client authentication: none (loopback only), mtls or oidc
-    mode: none
+    # the login: mtls, oidc, or none if every program that reaches loopback is trusted; a hub needs it
+    mode: ""
     # certificate file (PEM) of the gRPC, HTTP and management listeners, for the modes mtls and oidc
     cert: ""
     # private key file of that certificate
     key: ""
     # file of the CAs that sign client certificates
     ca: ""
-    # common names allowed to call gRPC and /v2 under mtls; empty allows all except tenants' clients
+    # common names of certificates that have the roles worker and deployer
     engine: []
-    # role assignments, a list of {role, groups, certificates, memberOf, tenants, jobTypes}; with any, all else is denied
+    # role assignments, a list of {role, groups, certificates, memberOf, tenants, jobTypes}; all else is denied
     roles: []
     # file of hashed API keys, which payhub apikey writes; reloaded when it changes
     apiKeys: ""
@@ -145,10 +147,6 @@ gateway:
     rateLimit: 0
     # gRPC calls a second for each authenticated caller except a hub, above which it gets RESOURCE_EXHAUSTED; 0 is no limit
     grpcRateLimit: 0
-    # named: money jobs and journals need a grant in jobTypes; empty: any worker has them
-    moneyJobs: ""
-    # hub: only the hub starts a process that can pay, or writes keys; empty: any worker may
-    paymentStarts: ""
     # open connections of each HTTP listener, above which new ones wait; 0 is no limit
     maxConnections: 0
 
@@ -178,12 +176,14 @@ hub:
   peers: []
 
 connectors:
-  # common names allowed to call /inbox/v1/messages under mtls
+  # common names of certificates that have the role connector
   clients: []
   # folder with one file per {{secrets.NAME}}; empty uses the variables PAYHUB_SECRET_NAME
   secrets: ""
+  # host names of the counterparts that have no TLS; any other http:// address must be on loopback
+  plaintextHosts: []
   http:
-    # host names that models may call, with *.example.com for subdomains; empty allows all
+    # host names that models may call, with *.example.com for subdomains and * for all
     hosts: []
     # client certificates and private CAs per host: a list of {host, cert, key, ca}
     certificates: []
@@ -214,15 +214,13 @@ connectors:
 operations:
   # operations store: sqlite, postgres://… or none
   store: sqlite
-  # the store from before a restore, which payhub backup recover reads: a file or postgres://…
-  previousStore: ""
   # source of the operations store: engine, or kafka for the Kafka exporter's topics
   source: engine
   # how long finished instances stay in the operations store; 0s is forever
   retention: 0s
-  # common names of operators under mtls
+  # common names that have the roles operator, approver, deployer and administrator
   operators: []
-  # actions that need a second operator's approval: refund, decide, move, migrate, settle, approve-batch, assign, return, pause-rail, resume-rail, register-rail, seal-submission, cancel, set-variables, resolve, retry, open-account, block-account, unblock-account, engine, delete-backup, pause-exporter, correct-payroll, accept-statement, withdraw-statement; any entry includes recover, skip-recovery, fund, set-variables, resolve, move, migrate, disable-webhook and stop-key, and engine too where roles are configured
+  # actions that need a second user's approval; empty is all, and [none] is for a site with one operator
   fourEyes: []
   # how long an action waits for approval before it expires
   approvalTime: 24h0m0s
@@ -267,6 +265,8 @@ exporters: []
 audit:
   # file of the Ed25519 key that exported records are signed with; empty is audit.key in engine.data, made at the first start
   key: ""
+  # the site needs no audit stream, so a hub starts without an exporter that writes one
+  waived: false
 
 tracing:
   # address of an OpenTelemetry collector that gets traces (OTLP/HTTP), such as http://localhost:4318; empty is none
@@ -283,7 +283,7 @@ mask:
   key: ""
   # whether exporters mask personal data by default: on or off; logs are always masked
   mode: "on"
-  # names of fields to mask; *name matches a suffix, usual is the default list, unlisted masks every variable that is not known to be harmless, and clear:name exempts one
+  # further fields to mask, as NAME or *SUFFIX; clear:NAME exports a variable in clear
   fields: [partyIdentifier, partyIdIdentifier, partySubIdOrType, "*partyId", payeePartyIds, primaryIdentifier, secondaryIdentifier, idValue, identityId, "*msisdn", "*phoneNumber", "*email", "*emailAddress", "*iban", "*accountNumber", account, accountId, externalAccountId, holder, "*firstName", "*middleName", "*lastName", "*fullName", displayName, complexName, dateOfBirth, personalInfo, kycInformation, nationalId, passport, address, latitude, longitude, ilpPacket, payerName, payeeName, payerAccount, payeeAccount, iso20022, accountAttributes, note, customData, extensionList, descriptionText, refundReason, cardNumber, pan, cvv, cvc, pin, otp, authenticationValue, "*password", passwd, "*secret", apiKey, "*token", authorization, credentials, securityCredential]
   # patterns to mask in exported strings: pan, iban, msisdn, email, token
   patterns: [pan, iban, msisdn, email, token]

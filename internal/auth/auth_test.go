@@ -9,14 +9,14 @@ import (
 
 // reference says, independently of the table of roles, which roles have an action.
 var reference = map[Action]string{
-	Connect: "viewer operator approver deployer worker administrator monitor hub", Pay: "payment-client",
+	Connect: "viewer operator approver deployer worker administrator monitor hub channel", Pay: "payment-client",
 	ReadPayments: "payment-client viewer operator approver administrator", Read: "viewer operator approver administrator",
 	Query: "viewer operator approver administrator", Unmask: "payment-client operator approver",
 	Repair: "operator", Money: "operator", Approve: "approver", Tasks: "operator approver worker hub",
 	Refuse: "operator approver deployer administrator", ReadActions: "viewer operator approver deployer administrator",
-	Deploy: "deployer hub", Start: "operator worker hub", Modify: "operator worker hub", Inspect: "operator worker hub",
+	Deploy: "deployer hub", Start: "operator worker hub channel", Modify: "operator worker hub", Inspect: "operator worker hub",
 	TakeJobs: "worker hub", FinishJobs: "operator worker hub", Journal: "worker hub",
-	PublishDecision: "hub", PublishScheme: "hub", PublishAudit: "hub",
+	PublishDecision: "hub", PublishScheme: "hub", PublishAudit: "hub", StartPayments: "channel",
 	Deliver: "connector", Observe: "administrator monitor", Administer: "administrator", Simulate: "administrator",
 }
 

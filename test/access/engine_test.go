@@ -40,15 +40,17 @@ func (h *hub) approve(id string) {
 	h.want(http.StatusOK, h.as("approver", "POST /api/v1/actions/"+id+"/approve", `{"reason":"checked"}`))
 }
 
-func TestOneOperatorCannotStartAPaymentFlow(t *testing.T) {
+func TestAnApprovalCoversOneCommandOfOneUser(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		h := start(t, newProvider(t), "--operations.fourEyes", "refund")
 		h.deployLocalTransfer()
+		h.deploy("letter.bpmn", strings.Replace(model, "=kind", "mail", 1))
 		const request = "POST /v2/process-instances"
-		body := `{"processDefinitionId":"local-transfer","variables":{"amount":{"amount":"900.00","currency":"USD"}}}`
+		h.want(http.StatusForbidden, h.as("operator", request, `{"processDefinitionId":"local-transfer"}`))
+		body := `{"processDefinitionId":"letter","variables":{"amount":{"amount":"900.00","currency":"USD"}}}`
 		instances := func() int {
 			time.Sleep(2 * time.Second)
-			return strings.Count(h.as("viewer", "GET /api/v1/instances?processDefinitionId=local-transfer", "").body, `"processDefinitionId"`)
+			return strings.Count(h.as("viewer", "GET /api/v1/instances?processDefinitionId=letter", "").body, `"processDefinitionId"`)
 		}
 		id := h.held(h.want(http.StatusConflict, h.as("operator", request, body)).body)
 		if again := h.held(h.as("operator", request, body).body); again != id || instances() != 0 {
@@ -75,6 +77,7 @@ func TestOneOperatorCannotStartAPaymentFlow(t *testing.T) {
 func TestEveryEngineCommandOfAUserNeedsAnApproval(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		h := start(t, newProvider(t), "--operations.fourEyes", "refund")
+		h.deploy("p.bpmn", strings.NewReplacer("letter", "p", "=kind", "mail").Replace(model))
 		for request, body := range map[string]string{
 			"POST /v2/process-instances/1/cancellation": `{}`, "POST /v2/incidents/1/resolution": `{}`, "POST /v2/resources/1/deletion": `{}`,
 			"POST /v2/process-instances/1/modification":                 `{"terminateInstructions":[{"elementInstanceKey":"1"}]}`,
@@ -117,7 +120,7 @@ func TestWorkerIsLimitedToItsJobTypes(t *testing.T) {
 		_, err := all.Deploy(ctx, sdk.Resource{Name: "letter.bpmn", Content: []byte(model)})
 		h.must(err)
 		activate := func(client gatewaypb.GatewayClient, kind string) (int64, error) {
-			_, err := all.Create(ctx, "letter", map[string]string{"kind": kind})
+			_, err := h.dial(sdk.WithToken(h.idp.Token("hub"))).Create(ctx, "letter", map[string]string{"kind": kind})
 			h.must(err)
 			ctx, cancel := context.WithCancel(ctx)
 			defer cancel()

@@ -40,7 +40,7 @@ xmlns:zeebe="http://camunda.org/schema/zeebe/1.0" id="d" targetNamespace="t">
 </process></definitions>`, id, called, startEvent)
 }
 
-func TestWorkerCannotStartAWrapperOfAPaymentFlow(t *testing.T) {
+func TestEvenAChannelCannotStartAWrapperOfAPaymentFlow(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		h := startReviewed(t)
 		h.deploy("a.bpmn", caller("wrapper", contract.PaymentBetweenAccounts, ""))
@@ -60,8 +60,8 @@ func TestWorkerCannotStartAWrapperOfAPaymentFlow(t *testing.T) {
 			`{"name":"go-by-message","correlationKey":""}`: "messages/correlation",
 			`{"signalName":"go-by-signal"}`:                "signals/broadcast",
 		} {
-			if got := h.as("worker", "POST /v2/"+path, body); got.status != http.StatusForbidden ||
-				!strings.Contains(got.body, "can make a payment") {
+			if got := h.as("channel", "POST /v2/"+path, body); got.status != http.StatusForbidden ||
+				!strings.Contains(got.body, "can move money") {
 				t.Errorf("%s: %d %s", body, got.status, got.body)
 			}
 		}
@@ -70,7 +70,7 @@ func TestWorkerCannotStartAWrapperOfAPaymentFlow(t *testing.T) {
 			Journal: &sdk.Journal{Name: "terms", Variables: map[string]string{"tenantId": "greenbank"}},
 		}
 		if _, _, err := h.dial(sdk.WithToken(h.idp.Token("worker"))).CreateOnce(t.Context(), forged); err == nil ||
-			!strings.Contains(err.Error(), "payment API") {
+			!strings.Contains(err.Error(), "in its jobTypes") {
 			t.Errorf("a start with terms of its own: %v", err)
 		}
 

@@ -59,7 +59,7 @@ func TestAuditStreamHasWhoDidWhat(t *testing.T) {
 		h.want(http.StatusOK, user("4000123456", "approver",
 			"POST /api/v1/actions/"+refund.field("action", "id")+"/approve", `{"reason":"test"}`))
 		h.want(http.StatusOK, user("ada@bank.example", "operator", "GET /api/v1/transfers.csv", ""))
-		h.want(http.StatusOK, h.as("worker", "POST /v2/process-instances",
+		h.want(http.StatusOK, h.as("channel", "POST /v2/process-instances",
 			`{"processDefinitionId":"payment-between-accounts","variables":{"tenantId":"greenbank"}}`))
 		key := h.apikey("create", "remote", "--role", "hub")
 		_, err := h.dial(sdk.WithToken(key)).Deploy(t.Context(), sdk.Resource{Name: "letter.bpmn", Content: []byte(model)})
@@ -68,7 +68,7 @@ func TestAuditStreamHasWhoDidWhat(t *testing.T) {
 		h.wantExported(dir,
 			`by\\":\\"ada@bank.example`, `by\\":\\"4000123456`, `"who":"4000123456"`,
 			`"who":"ada@bank.example","via":"token","what":"GET /api/v1/transfers.csv"`,
-			`"who":"worker","via":"token","what":"[^"]*CreateProcessInstance payment-between-accounts"`,
+			`"who":"channel","via":"token","what":"[^"]*CreateProcessInstance payment-between-accounts"`,
 			`"who":"key:remote","via":"key","what":"[^"]*DeployResource"`,
 			`"what":"API key `+key[:12]+` of remote added"`, `"what":"API key `+key[:12]+` of remote revoked"`)
 		if strings.Contains(h.exported(dir), key[13:]) {
@@ -111,7 +111,7 @@ func TestDisablingAnExporterIsApprovedAndIsItsLastRecord(t *testing.T) {
 	}
 }
 
-func TestWorkerCannotStartAPaymentPastTheHooks(t *testing.T) {
+func TestAChannelCannotStartAPaymentPastTheHooks(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		h := startReviewed(t)
 		h.deployLocalTransfer()
@@ -127,11 +127,11 @@ func TestWorkerCannotStartAPaymentPastTheHooks(t *testing.T) {
 			`{"processDefinitionId":"local-transfer","variables":{"tenantId":"redbank","payeeTenantId":"bluebank"},"awaitCompletion":true}`,
 			`{"processDefinitionKey":"` + definitions[0] + `","variables":{"tenantId":"greenbank"}}`,
 		} {
-			if got := h.as("worker", "POST /v2/process-instances", body); got.status != http.StatusForbidden {
+			if got := h.as("channel", "POST /v2/process-instances", body); got.status != http.StatusForbidden {
 				t.Errorf("%s: %d %s", body, got.status, got.body)
 			}
 		}
-		worker := h.dial(sdk.WithToken(h.idp.Token("worker")))
+		worker := h.dial(sdk.WithToken(h.idp.Token("core", "worker", "ams-worker", "channel")))
 		payment := sdk.Once{
 			OnceKey: sdk.OnceKey{Key: "a"}, BodyHash: []byte{1}, ProcessID: "local-transfer", Variables: map[string]string{"tenantId": "greenbank"},
 		}

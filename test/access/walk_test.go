@@ -201,6 +201,7 @@ func TestEveryEndpointAdmitsOnlyItsRoles(t *testing.T) {
 			for group, assignment := range all {
 				want := auth.NewSubject(group, "token", assignment).May(e.rule.Action, e.rule.Resource) ||
 					e.rule.ForStaff && auth.NewSubject(group, "token", assignment).May(auth.Read, e.rule.Resource)
+				want = want && (e.rule.Action != auth.Journal || assignment.Role == auth.Hub) // A worker also needs a money job.
 				got := e.call([]string{"Bearer " + h.idp.Token(group)})
 				if got == http.StatusUnauthorized || (got != http.StatusForbidden) != want {
 					t.Errorf("%s by %s: status %d, allowed %v", e.name, group, got, want)

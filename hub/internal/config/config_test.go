@@ -158,14 +158,14 @@ func TestRefusedConfigurationsSayWhatWhereAndTheCure(t *testing.T) {
 		{name: "security of no gateway", args: []string{"--hub.security.ca", "a.pem"}, want: []string{"hub.security.ca", "the gateway that hub.gateway names, which is empty"}},
 		{
 			name: "a node that joins without proof", args: []string{"--engine.initialContactPoints", "[n:26502]", "--node-listen", "0.0.0.0:1", "--gossip-listen", "0.0.0.0:1"},
-			want: []string{"nodes are not authenticated", "gossip is not encrypted"},
+			want: []string{"without TLS: name node.security", "gossip is not encrypted"},
 		},
 		{name: "half a certificate", args: []string{"--node.security.cert", "a.pem"}, want: []string{"name all three files or none"}},
 		{name: "gossip key", args: []string{"--gossip.keys", "[geheim]"}, want: []string{"gossip.keys (from flag --gossip.keys) has an entry 1 that is not base64"}},
 		{name: "open nodes", args: []string{
 			"--engine.clusterSize", "3", "--operations.store", "none", "--node-listen", "0.0.0.0:1", "--gossip-listen", "0.0.0.0:2",
 			"--gateway.security.mode", "oidc",
-		}, want: []string{"nodes are not authenticated", "gossip is not encrypted"}},
+		}, want: []string{"without TLS: name node.security", "gossip is not encrypted"}},
 		{name: "cluster id", args: []string{"--engine.clusterId", "a b"}, want: []string{"must be a name without blanks"}},
 		{name: "backups go nowhere", args: []string{"--backup.interval", "1h"}, want: []string{"backup.interval (from flag --backup.interval)", "backup.store is empty"}},
 		{name: "backups without a pause", args: []string{"--backup.store", "/b", "--backup.interval", "1ms"}, want: []string{"must be 0s, or at least 1s"}},

@@ -72,6 +72,9 @@ func (g *Guard) paymentFlow(ctx context.Context, s *auth.Subject, request any) (
 		return "", nil
 	}
 	for _, one := range startsOf(request) {
+		if one.ProcessID == "" && one.DefinitionKey <= 0 && one.Event == "" && !one.Conditional {
+			continue // The gateway rejects it, and names the missing field.
+		}
 		one.ByChannel = s.May(auth.StartPayments, auth.Resource{})
 		payment, err := (*check)(ctx, one)
 		if err != nil {
