@@ -66,8 +66,7 @@ func TestTheAuditStreamVerifiesAcrossLeadersAndShowsGaps(t *testing.T) {
 				g.must(os.MkdirAll(verify[len(verify)-1], 0o700))
 				n.Settings["exporters"] = fmt.Sprintf("[{kind: file, dir: %q}]", verify[len(verify)-1])
 				if ownKeys {
-					_, err := g.command("audit", "key", "--data", n.Data())
-					g.must(err)
+					testkit.SigningKey(t, n.Data(), "audit.key")
 				}
 			}
 			g.must(g.StartThese(t.Context(), g.members...))

@@ -58,7 +58,7 @@ func TestACleanStopLeavesNothingOutOfTheArchive(t *testing.T) {
 		a.run(a.replay()...)
 
 		// A node that has lost its disk also learns the keys that have signed before a rotation.
-		earlierKey := a.run("audit", "key", "--data", t.TempDir())
+		earlierKey := a.run("audit", "key", "--data", testkit.SigningKey(t, t.TempDir(), "audit.key"))
 		a.restoreAndRecover("payments: 0 recreated, 0 updated", "--members", members, "--public-key", earlierKey)
 		testkit.Contains(t, `"state":"COMMITTED"`, func() string { return a.v1("/payments/" + paid) })
 		if keys := a.run("audit", "key", "--data", a.Data); keys != a.publicKey+earlierKey {

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
@@ -34,7 +35,7 @@ func newAddress(t *testing.T) *address {
 
 // newPeer returns the key file of a hub, and the setting by which another hub knows it.
 func newPeer(t *testing.T, name string, at *address) (keyFile, peers string) {
-	data := t.TempDir()
+	data := testkit.SigningKey(t, t.TempDir(), "hub.key")
 	printed := dev.Run(t, nil, "inbox", "key", "--data", data)
 	return filepath.Join(data, "hub.key"), fmt.Sprintf("[{name: %s, url: %q, publicKey: %q}]", name, at.url, strings.TrimSpace(printed.Out))
 }

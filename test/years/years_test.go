@@ -128,10 +128,10 @@ func TestAnUpgradedHub(t *testing.T) {
 		s.payer, s.payee = "27710101999", "27713803912"
 		data := s.path("data/node-0")
 		must(t, os.CopyFS(data, os.DirFS(filepath.Join(release, "bank"))))
+		must(t, os.WriteFile(s.path("audit.pub"), []byte(s.run("", "audit key --data", data)), 0o600))
 		for _, key := range []string{"audit.key", "hub.key"} {
 			must(t, os.Rename(filepath.Join(data, key), s.path("node-0/"+key)))
 		}
-		must(t, os.WriteFile(s.path("audit.pub"), []byte(s.run("", "audit key --data", data)), 0o600))
 		must(t, os.WriteFile(s.path("node-0/payhub.yaml"), s.withTenantSettings(recordedRail), 0o600))
 		s.start()
 		s.pay()

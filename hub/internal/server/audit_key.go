@@ -71,7 +71,7 @@ func pseudonymSeed(c config.Mask, auditSeed []byte) ([]byte, error) {
 	if c.Key == "" {
 		return auditSeed, nil
 	}
-	key, err := readSigningKey(c.Key)
+	key, err := ReadSigningKey(c.Key)
 	if err != nil {
 		return nil, fmt.Errorf("mask.key: %w", err)
 	}

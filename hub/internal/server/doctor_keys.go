@@ -44,7 +44,7 @@ func replacedAuditKey(p process) []doctor.Finding {
 	if inUse == nil || p.Audit.Key == "" {
 		return nil
 	}
-	if inFile, err := readSigningKey(p.Audit.Key); err == nil && inUse.Equal(inFile.Public()) {
+	if inFile, err := ReadSigningKey(p.Audit.Key); err == nil && inUse.Equal(inFile.Public()) {
 		return nil
 	}
 	return []doctor.Finding{{

@@ -14,14 +14,15 @@ import (
 
 // SigningKey reads an Ed25519 key from a PEM file (PKCS #8), and generates the file if it is missing.
 func SigningKey(file string) (ed25519.PrivateKey, error) {
-	key, err := readSigningKey(file)
+	key, err := ReadSigningKey(file)
 	if errors.Is(err, fs.ErrNotExist) {
 		return newSigningKey(file)
 	}
 	return key, err
 }
 
-func readSigningKey(file string) (ed25519.PrivateKey, error) {
+// ReadSigningKey reads an Ed25519 key from a PEM file, and never creates one.
+func ReadSigningKey(file string) (ed25519.PrivateKey, error) {
 	text, err := os.ReadFile(file)
 	if err != nil {
 		return nil, err

@@ -238,12 +238,10 @@ func (s *auditSource) publicKeys(c *cobra.Command) (keys []ed25519.PublicKey, er
 		return nil, err
 	}
 	loaded.Engine.Data = cmp.Or(s.data, loaded.Engine.Data)
-	file := server.AuditKeyFile(&loaded.Config)
-	if _, err := os.Stat(file); err != nil {
+	if keys, err = auditPublicKeys(loaded.Engine.Data, server.AuditKeyFile(&loaded.Config)); errors.Is(err, fs.ErrNotExist) {
 		return nil, kit.Usage(s.what, "the public key is missing: "+err.Error(),
 			"name the node's data folder with --data, or pass what payhub audit key prints to --public-key")
-	}
-	if keys, err = auditPublicKeys(loaded.Engine.Data, file); err != nil {
+	} else if err != nil {
 		return nil, kit.Failed(s.what, err.Error(), "")
 	}
 	return keys, nil

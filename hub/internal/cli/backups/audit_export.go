@@ -139,11 +139,7 @@ func (x *auditExport) readConfiguration(c *cobra.Command) (err error) {
 		return err
 	}
 	x.from, x.loaded.Engine.Data = cmp.Or(x.from, x.loaded.Backup.Store), cmp.Or(x.data, x.loaded.Engine.Data)
-	keyFile := server.AuditKeyFile(&x.loaded.Config)
-	if _, err = os.Stat(keyFile); err == nil { // SigningKey would create a missing one
-		x.key, err = server.SigningKey(keyFile)
-	}
-	if err != nil {
+	if x.key, err = server.ReadSigningKey(server.AuditKeyFile(&x.loaded.Config)); err != nil {
 		return kit.Usage(x.what, "the audit key cannot be read: "+err.Error(), "run it on a node, or name a copy of the key in audit.key")
 	}
 	return nil

@@ -15,9 +15,9 @@ import (
 	"github.com/payhub/payhub/hub/internal/server/auditkey"
 )
 
-// auditPublicKeys returns the public half of a node's key, which is made if it is missing, and of all earlier ones.
+// auditPublicKeys returns the public half of a node's key, and of all earlier ones.
 func auditPublicKeys(data, file string) ([]ed25519.PublicKey, error) {
-	key, err := server.SigningKey(file)
+	key, err := server.ReadSigningKey(file)
 	if err != nil {
 		return nil, err
 	}
@@ -41,7 +41,8 @@ func auditKeyCommand(a *kit.App) *cobra.Command {
 			}
 			keys, err := auditPublicKeys(data, at)
 			if err != nil {
-				return kit.Failed("audit key", err.Error(), "")
+				return kit.Failed("audit key", err.Error(),
+					"name the node's --config or --data; a node creates its key at its first start with an exporter")
 			}
 			var lines []string
 			for _, key := range keys {
@@ -55,6 +56,6 @@ func auditKeyCommand(a *kit.App) *cobra.Command {
 		},
 	}
 	c.Flags().StringVar(&file, "config", "", "configuration file (PAYHUB_CONFIG)")
-	c.Flags().StringVar(&data, "data", "", "data folder of the node, in place of a configuration; a key is generated if it has none")
+	c.Flags().StringVar(&data, "data", "", "data folder of the node, in place of a configuration")
 	return c
 }

@@ -7,7 +7,6 @@ import (
 	"encoding/pem"
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 	"strings"
 
@@ -34,7 +33,7 @@ func inboxKeyCommand(a *kit.App) *cobra.Command {
 		RunE:    k.run,
 	}
 	c.Flags().StringVar(&k.config, "config", "", "configuration file (PAYHUB_CONFIG)")
-	c.Flags().StringVar(&k.data, "data", "", "data folder of the hub, in place of a configuration; a key is generated if it has none")
+	c.Flags().StringVar(&k.data, "data", "", "data folder of the hub, in place of a configuration")
 	c.Flags().BoolVar(&k.pem, "pem", false, "print the key as PEM, which JWS libraries read")
 	return c
 }
@@ -44,9 +43,10 @@ func (k *inboxKey) run(c *cobra.Command, _ []string) error {
 	if err != nil {
 		return err
 	}
-	key, err := server.SigningKey(file)
+	key, err := server.ReadSigningKey(file)
 	if err != nil {
-		return kit.Failed("inbox key", err.Error(), "")
+		return kit.Usage("inbox key", "the hub's key cannot be read: "+err.Error(),
+			"name the hub's --config or --data; a hub creates its key at its first start")
 	}
 	public := inbox.PublicKeyText(key.Public().(ed25519.PublicKey))
 	if k.pem {
@@ -56,7 +56,7 @@ func (k *inboxKey) run(c *cobra.Command, _ []string) error {
 	return k.a.Print(map[string]string{"publicKey": public}, func(w io.Writer) { fmt.Fprintln(w, public) })
 }
 
-// file finds the private key. Only a folder that the user has named may lack it, because a new key anywhere else is not the hub's.
+// file finds the private key.
 func (k *inboxKey) file(c *cobra.Command) (string, error) {
 	if k.data != "" {
 		return filepath.Join(k.data, "hub.key"), nil
@@ -65,9 +65,5 @@ func (k *inboxKey) file(c *cobra.Command) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	file := cmp.Or(loaded.Hub.Key, filepath.Join(loaded.Engine.Data, "hub.key"))
-	if _, err := os.Stat(file); err != nil {
-		return "", kit.Usage("inbox key", "the hub's key is missing: "+err.Error(), "name the hub's --config, or its data folder with --data")
-	}
-	return file, nil
+	return cmp.Or(loaded.Hub.Key, filepath.Join(loaded.Engine.Data, "hub.key")), nil
 }
