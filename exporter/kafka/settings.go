@@ -61,9 +61,9 @@ type Create struct {
 	Partitions int32 `koanf:"partitions"`
 	// Replication is the number of copies: the brokers' default.
 	Replication int16 `koanf:"replication"`
-	// Retention is how long records are kept: the brokers' default.
+	// Retention is how long records are kept: without a time limit, because the brokers' default would delete them after days.
 	Retention time.Duration `koanf:"retention"`
-	// Forever keeps records without a time limit, in place of Retention.
+	// Forever states that there is no Retention.
 	Forever bool `koanf:"forever"`
 	// MinInSyncReplicas is how many replicas must have a record before it is acknowledged: the brokers' default.
 	MinInSyncReplicas int16 `koanf:"minInSyncReplicas"`
@@ -83,10 +83,7 @@ func (c Create) validate() error {
 
 // configs returns the settings of a new topic that differ from the brokers' defaults.
 func (c Create) configs() map[string]*string {
-	configs := map[string]*string{}
-	if c.Forever {
-		configs[retentionMs] = new("-1")
-	}
+	configs := map[string]*string{retentionMs: new("-1")}
 	if c.Retention > 0 {
 		configs[retentionMs] = new(fmt.Sprint(c.Retention.Milliseconds()))
 	}
