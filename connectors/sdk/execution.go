@@ -71,7 +71,7 @@ func (e *execution) keepLease(ctx context.Context) (stop func()) {
 		defer wg.Done()
 		for ctx.Err() == nil {
 			if code := status.Code(e.extend(ctx, lease)); code != codes.OK && !transient(code) && code != codes.Canceled {
-				e.log.Warn("the lease cannot be extended", "code", code)
+				e.log.Warn("the lease cannot be extended", "status", code)
 				return
 			}
 			sleep(ctx, lease/2)

@@ -80,47 +80,43 @@ func (h *hub) sendMarksEverywhere(bodies map[string]string) {
 }
 
 func TestMarkedFieldsOfEveryRouteStayInside(t *testing.T) {
-	for name, fields := range map[string]string{"default": "[usual]", "strict": "[usual, unlisted]"} {
-		hubtest.Run(t, name, func(t *testing.T) {
-			masked, unmasked := t.TempDir(), t.TempDir()
-			const filter = "filter: {records: [event, command, rejection], include: [usual, job_batch, journal, message_memory]}"
-			h := start(t, newProvider(t), "--log.level", "debug", "--mask.fields", fields, "--exporters", fmt.Sprintf(
-				"[{kind: file, dir: %s, payments: true, %[3]s}, {kind: file, id: plain, dir: %[2]s, mask: false, %[3]s}]", masked, unmasked, filter))
-			bodies := map[string]string{}
-			h.eachDocumentedRequest(func(request string, file openAPI, schema map[string]any) {
-				body, err := json.Marshal(file.marked(schema, ""))
-				h.must(err)
-				bodies[request] = string(body)
-			})
-			post := func(tenant, request, body string) string {
-				return h.want(http.StatusCreated, h.as("payment-client", request, body,
-					"Platform-TenantId", tenant, "Idempotency-Key", requestFor(request)[6:], "Prefer", "wait=5")).field("id")
-			}
-			paid := post("greenbank", "POST /v1/payments", bodies["POST /v1/payments"])
-			post("bluebank", "POST /v1/payments/"+paid+"/refunds", bodies["POST /v1/payments/1/refunds"])
-			post("greenbank", "POST /v1/batches", bodies["POST /v1/batches"])
-			post("bluebank", "POST /v1/payments", bodies["POST /v1/payments"]) // a request to pay
-			if name == "default" {                                             // the strict mask hides all that this one does
-				h.sendMarksEverywhere(bodies)
-			}
-			time.Sleep(20 * time.Second)
-			plain := h.exported(unmasked)
-			for _, mark := range []string{"Zqdescription", "Zqname", "Zqattributes", "Zqmetadata"} {
-				if !strings.Contains(plain, mark) {
-					t.Errorf("%s did not reach the log", mark)
-				}
-			}
-			for where, text := range map[string]string{"the masked stream": h.exported(masked), "the log": h.log.String()} {
-				for line := range strings.Lines(strings.ToLower(text)) {
-					if !strings.Contains(line, "zq") && !strings.Contains(line, greenPhone) { // the patterns are slow
-						continue
-					}
-					// A long path looks like random text.
-					if leak := planted.FindString(withoutRandomText(strings.ReplaceAll(line, "zqpath", " zqpath "))); leak != "" {
-						t.Errorf("%s: %s", where, leak)
-					}
-				}
-			}
+	hubtest.Test(t, func(t *testing.T) {
+		masked, unmasked := t.TempDir(), t.TempDir()
+		const filter = "filter: {records: [event, command, rejection], include: [usual, job_batch, journal, message_memory]}"
+		h := start(t, newProvider(t), "--log.level", "debug", "--exporters", fmt.Sprintf(
+			"[{kind: file, dir: %s, payments: true, %[3]s}, {kind: file, id: plain, dir: %[2]s, mask: false, %[3]s}]", masked, unmasked, filter))
+		bodies := map[string]string{}
+		h.eachDocumentedRequest(func(request string, file openAPI, schema map[string]any) {
+			body, err := json.Marshal(file.marked(schema, ""))
+			h.must(err)
+			bodies[request] = string(body)
 		})
-	}
+		post := func(tenant, request, body string) string {
+			return h.want(http.StatusCreated, h.as("payment-client", request, body,
+				"Platform-TenantId", tenant, "Idempotency-Key", requestFor(request)[6:], "Prefer", "wait=5")).field("id")
+		}
+		paid := post("greenbank", "POST /v1/payments", bodies["POST /v1/payments"])
+		post("bluebank", "POST /v1/payments/"+paid+"/refunds", bodies["POST /v1/payments/1/refunds"])
+		post("greenbank", "POST /v1/batches", bodies["POST /v1/batches"])
+		post("bluebank", "POST /v1/payments", bodies["POST /v1/payments"]) // a request to pay
+		h.sendMarksEverywhere(bodies)
+		time.Sleep(20 * time.Second)
+		plain := h.exported(unmasked)
+		for _, mark := range []string{"Zqdescription", "Zqname", "Zqattributes", "Zqmetadata"} {
+			if !strings.Contains(plain, mark) {
+				t.Errorf("%s did not reach the log", mark)
+			}
+		}
+		for where, text := range map[string]string{"the masked stream": h.exported(masked), "the log": h.log.String()} {
+			for line := range strings.Lines(strings.ToLower(text)) {
+				if !strings.Contains(line, "zq") && !strings.Contains(line, greenPhone) { // the patterns are slow
+					continue
+				}
+				// A long path looks like random text.
+				if leak := planted.FindString(withoutRandomText(strings.ReplaceAll(line, "zqpath", " zqpath "))); leak != "" {
+					t.Errorf("%s: %s", where, leak)
+				}
+			}
+		}
+	})
 }

@@ -64,7 +64,7 @@ func (h *hub) plant() (transaction, batch string) {
 func TestPlantedPersonalDataStaysInside(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		masked, unmasked := t.TempDir(), t.TempDir()
-		h := start(t, newProvider(t), "--log.level", "debug", "--mask.fields", "[usual, unlisted]",
+		h := start(t, newProvider(t), "--log.level", "debug",
 			"--hub.tenants", "[{id: greenbank, hooks: {payer: {screening: {process: letter}}}}, bluebank, redbank]",
 			"--exporters", fmt.Sprintf("[{kind: file, dir: %s, payments: true, %[3]s}, {kind: file, id: plain, dir: %[2]s, mask: false, %[3]s}]",
 				masked, unmasked, "filter: {records: [event, command, rejection], include: [usual, job_batch, journal, message_memory]}"))

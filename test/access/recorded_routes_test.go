@@ -23,7 +23,7 @@ var unrecorded = regexp.MustCompile(`^POST /(accounts/validate/|v1/payments/chec
 // startAudited exports and masks as payhub init does.
 func startAudited(t *testing.T, flags ...string) (h *hub, dir string) {
 	dir = t.TempDir()
-	audited := []string{"--exporters", "[{kind: file, dir: " + dir + ", payments: true}]", "--mask.fields", "[usual, unlisted]"}
+	audited := []string{"--exporters", "[{kind: file, dir: " + dir + ", payments: true}]"}
 	return start(t, newProvider(t), append(audited, flags...)...), dir
 }
 

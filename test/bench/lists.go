@@ -22,7 +22,7 @@ func measureLists(ctx context.Context, b *bench) error {
 		return err
 	}
 	defer func() { _ = broker.Stop() }() // a folder that stays is a temporary one
-	exporter := fmt.Sprintf(`[{kind: kafka, brokers: ["%s"], filter: {include: [usual, job_batch, journal]}}]`, broker.Address)
+	exporter := fmt.Sprintf(`[{kind: kafka, brokers: ["%s"], mask: true, filter: {include: [usual, job_batch, journal]}}]`, broker.Address)
 	for _, source := range []struct {
 		name     string
 		settings []string

@@ -36,7 +36,7 @@ func TestAPaymentReachesItsConsumers(t *testing.T) {
 	address, data, config := broker(t).Address, t.TempDir(), filepath.Join(t.TempDir(), "payhub.yaml")
 	settings := fmt.Sprintf(`exporters:
   - {kind: kafka, brokers: [%q], topic: records, payments: true, mask: true, create: {partitions: 3}}
-  - {kind: kafka, id: phee, brokers: [%[1]q], topic: phee, profile: phee}
+  - {kind: kafka, id: phee, brokers: [%[1]q], topic: phee, profile: phee, mask: true}
   - {kind: kafka-events, brokers: [%[1]q], eventsTopic: payhub-events, create: {partitions: 3, forever: true}}
 `, address)
 	if err := os.WriteFile(config, []byte(settings), 0o600); err != nil {

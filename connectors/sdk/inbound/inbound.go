@@ -119,7 +119,7 @@ func (c *Callbacks) Handler(read Read) http.Handler {
 			return
 		}
 		if err := c.hand(r.Context(), about, variables, r.Method, body); err != nil {
-			c.o.Log.Warn("cannot forward a callback; the rail must retry", "rail", c.o.Rail, "message", about.Message, "error", err)
+			c.o.Log.Warn("cannot forward a callback; the rail must retry", "rail", c.o.Rail, "name", about.Message, "error", err)
 			w.Header().Set("Retry-After", "1")
 			http.Error(w, "not stored; retry", http.StatusServiceUnavailable)
 		}

@@ -41,14 +41,13 @@ func startKafkaHub(t *testing.T) kafkaHub {
 	h := kafkaHub{cluster: cluster, config: dir + "/node-0/payhub.yaml", identity: dir + "/offline/backup-key.txt"}
 	var written struct {
 		Exporters []any
-		Mask      struct{ Fields []string }
 		Backup    struct{ Recipients []string }
 	}
 	if err := yaml.Unmarshal([]byte(readInitFile(t, dir, "node-0/payhub.yaml")), &written); err != nil {
 		t.Fatal(err)
 	}
 	h.liveNode = startDev(t, map[string]any{
-		"exporters": written.Exporters, "mask.fields": written.Mask.Fields, "mask.mode": "on", "audit.key": dir + "/node-0/audit.key",
+		"exporters": written.Exporters, "mask.mode": "on", "audit.key": dir + "/node-0/audit.key",
 		"mask.key":     dir + "/node-0/mask.key",
 		"backup.store": dir + "/backups", "backup.archive": "log", "backup.recipients": written.Backup.Recipients,
 	})

@@ -111,8 +111,13 @@ func configureExporter(c *config.Loaded, entry ExporterEntry) (one configuredExp
 		kinds := strings.Join(append(sinkKinds.names(), eventtopics.Kind), ", ")
 		return one, fmt.Errorf("this version has no exporter of the kind %q (it has: %s)", entry.Kind, kinds)
 	}
-	if entry.Kind == "kafka" && entry.Rest["profile"] == "phee" && len(entry.Filter.Include) == 0 {
-		entry.Filter.Include = pheeValueTypes
+	if entry.Kind == "kafka" && entry.Rest["profile"] == "phee" {
+		if err := requireMaskStated(c, entry, "Payment Hub EE's importer"); err != nil {
+			return one, err
+		}
+		if len(entry.Filter.Include) == 0 {
+			entry.Filter.Include = pheeValueTypes
+		}
 	}
 	if one.accept, err = entry.Filter.Accept(); err != nil {
 		return one, err
@@ -128,6 +133,16 @@ func configureExporter(c *config.Loaded, entry ExporterEntry) (one configuredExp
 	}
 	one.sink, err = kind(entry.Settings())
 	return one, err
+}
+
+// requireMaskStated rejects an entry that masks only by default, although its consumer takes pseudonyms for the real values.
+// Neither choice is safe for every site.
+func requireMaskStated(c *config.Loaded, entry ExporterEntry, consumer string) error {
+	if entry.Mask != nil || c.Mask.Mode != "on" {
+		return nil
+	}
+	return fmt.Errorf("%s would get pseudonyms for parties, reasons and most variables. Add mask: false to the exporter %s, "+
+		"which puts personal data in its topic, or mask: true to accept the pseudonyms", consumer, entry.ID)
 }
 
 // NewAuditExporter returns an exporter that feeds a sink with the stream of an entry. It may be given all records of the log.

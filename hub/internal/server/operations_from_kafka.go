@@ -45,6 +45,9 @@ func kafkaExporter(ctx context.Context, c *config.Loaded, warn func(string)) (s 
 		if err := checkStoreFilter(accept); err != nil {
 			return s, err
 		}
+		if err := requireMaskStated(c, entry, "the operations store"); err != nil {
+			return s, err
+		}
 		entries := &record.Record{Type: record.Event, ValueType: record.JournalValue, Intent: record.JournalAppended, Value: &record.Journal{}}
 		if !accept(entries) {
 			warn("operations.source is kafka, and the filter of its exporter leaves out JOURNAL records, so lists show every payment " +

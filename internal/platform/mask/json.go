@@ -7,12 +7,16 @@ import (
 	"github.com/payhub/payhub/internal/platform/fastjson"
 )
 
-// JSON hides what is in an exported record, in one pass: the values of fields, what looks like a pattern in other texts,
-// and both in JSON that stands in a string. Numbers are hidden by the names of their fields alone: an amount or a key
-// looks like anything. The result is text itself when there is nothing to hide; text is not changed.
+// JSON masks the response of an API, in one pass: hidden fields, unlisted variables, what looks like a pattern in other texts, and all
+// of those in JSON that stands in a string. The result is text itself when there is nothing to hide; text is not changed.
 func (m *Masker) JSON(text []byte) []byte {
 	p := pass{masker: m, in: text}
-	if !p.value(patterns) || len(bytes.TrimSpace(text[p.at:])) > 0 {
+	return p.whole()
+}
+
+// whole masks all of the text.
+func (p *pass) whole() []byte {
+	if !p.value(unlisted) || len(bytes.TrimSpace(p.in[p.at:])) > 0 {
 		return p.broken()
 	}
 	return p.result()
@@ -34,10 +38,20 @@ type pass struct {
 	out    []byte // nil: nothing was hidden yet
 	copied int
 	depth  int
+	// isExport is set if the text leaves the hub, so that unlisted fields are hidden outside of variables too.
+	isExport bool
 	// inVariables is set while the pass is in the variables of a flow, if the masker hides unlisted ones.
 	inVariables bool
 	// inPayment is set while the pass is in an object that describes a payment.
 	inPayment bool
+}
+
+// deniesByDefault reports whether a string at this place is hidden unless its treatment admits it.
+func (p *pass) deniesByDefault() bool { return p.isExport || p.inVariables }
+
+// isVerbatim reports whether a text is exempt from the patterns too.
+func (p *pass) isVerbatim(text []byte, t treatment) bool {
+	return t == keep || t == identifier && (!p.deniesByDefault() || isOneWord(text))
 }
 
 // maxDepth bounds the nesting; what is deeper is hidden as a whole.
@@ -93,7 +107,7 @@ func (p *pass) value(t treatment) bool {
 		return ok
 	case '"':
 		raw, ok := p.text()
-		if ok && t != keep {
+		if ok && !p.isVerbatim(raw, t) {
 			p.hideText(start, raw, t)
 		}
 		return ok
@@ -137,7 +151,11 @@ func (p *pass) object(outer treatment) bool {
 	var seen siblings
 	for {
 		p.space()
+		start := p.at
 		name, ok := p.text()
+		if ok && p.inVariables && !isOneWord(name) { // such as a map by the parties' names
+			p.hideKey(start, name)
+		}
 		if !ok || !p.next(':') {
 			return false
 		}
@@ -155,11 +173,13 @@ func (p *pass) object(outer treatment) bool {
 type siblings struct {
 	named    treatment // of the field that name or key names
 	hasName  bool
+	hasScope bool
 	variable bool // value is a string of JSON
 	party    bool // name is a holder's
 	payment  bool // value is one of the objects that describe a payment
 	refund   bool // reason is the text of a refund's caller
 	event    bool // variables are those of a PROCESS_EVENT
+	thrown   bool // name is the code of a BPMN error, as in a journal entry
 }
 
 func (p *pass) atString() bool { return p.at < len(p.in) && p.in[p.at] == '"' }
@@ -167,40 +187,49 @@ func (p *pass) atString() bool { return p.at < len(p.in) && p.in[p.at] == '"' }
 // treatmentOf decides on the member whose value is about to be read.
 func (p *pass) treatmentOf(name []byte, outer treatment, seen *siblings) treatment {
 	t := p.masker.of(name)
-	if p.inPayment && t == patterns {
+	if t != structure {
+		return p.inContext(name, t, outer, seen)
+	}
+	switch t = p.inContext(name, unlisted, outer, seen); {
+	case t != unlisted || p.inVariables:
+		return t
+	case seen.thrown && string(name) == "name":
+		return code
+	}
+	return cleared
+}
+
+// inContext adjusts the treatment that a member has by its name to the object that it is in.
+func (p *pass) inContext(name []byte, t, outer treatment, seen *siblings) treatment {
+	if p.inPayment && t == unlisted {
 		t = p.masker.ofPaymentField(name)
 	}
 	if outer == hide {
 		t = hide
 	}
-	if outer == staff && t == patterns {
+	if outer == staff && t == unlisted {
 		t = staffFields[string(name)]
 	}
 	switch string(name) {
 	case "account", "fspId":
 		seen.party = true
-	case "payer", "payee":
-		if p.masker.parties && p.atString() {
+	case "kind":
+		seen.thrown = bytes.HasPrefix(p.in[p.at:], []byte(`"ERROR"`))
+	case "payer", "payee", "errorInformation":
+		if p.masker.forViewers && p.atString() {
 			t = hide
 		}
 	case "originalTransactionId":
 		seen.refund = true
 	case "reason":
-		if seen.refund && t == patterns {
+		if seen.refund && t == unlisted {
 			t = p.masker.of([]byte("refundReason"))
 		}
 	case "name", "key":
-		if seen.party && string(name) == "name" && t == patterns { // of a lookup's result, where it is the holder's
+		if seen.party && string(name) == "name" && t == unlisted { // of a lookup's result, where it is the holder's
 			t = p.masker.of([]byte("holder"))
 		}
-		if at := p.at; p.atString() {
-			text, _ := p.text()
-			seen.named, seen.hasName, p.at = p.masker.of(text), string(name) == "name", at
-			if seen.hasName && seen.named == patterns && string(text) == "reason" { // the variable in which a refund has its caller's text
-				seen.named = p.masker.of([]byte("refundReason"))
-			}
-			seen.payment = isPaymentObject(text)
-		}
+		p.noteName(string(name) == "name", seen)
 	case "inputValue": // of a decision table, whose record does not say which variable it came from
 		if !p.masker.typed {
 			t = hide
@@ -217,19 +246,35 @@ func (p *pass) treatmentOf(name []byte, outer treatment, seen *siblings) treatme
 			t = hide
 		}
 	case "scopeKey":
-		seen.variable = !p.masker.typed
+		seen.hasScope, seen.variable = true, !p.masker.typed
 	case "value":
-		if seen.named != patterns && t != hide {
+		if seen.named != unlisted && t != hide {
 			t = seen.named
 		}
 	}
 	return t
 }
 
+// noteName looks ahead at the string that names a sibling value. isName is false for the key of a pair.
+func (p *pass) noteName(isName bool, seen *siblings) {
+	at := p.at
+	text, ok := p.text()
+	if p.at = at; !ok {
+		return
+	}
+	seen.named, seen.hasName, seen.payment = p.masker.of(text), isName, isPaymentObject(text)
+	if seen.named == structure {
+		seen.named = unlisted
+	}
+	if isName && seen.named == unlisted && string(text) == "reason" { // the variable in which a refund has its caller's text
+		seen.named = p.masker.of([]byte("refundReason"))
+	}
+}
+
 // member treats the value of a member.
 func (p *pass) member(name []byte, t treatment, seen *siblings) (ok bool) {
 	outside := !p.inVariables
-	enters := outside && p.masker.unlisted && p.holdsVariables(name, seen.hasName)
+	enters := outside && !p.masker.showsAll && p.holdsVariables(name, seen.hasName || seen.hasScope)
 	if enters {
 		p.inVariables = true
 	}
@@ -290,7 +335,7 @@ func (p *pass) hideText(start int, raw []byte, t treatment) {
 			return
 		}
 	}
-	if t == patterns && p.inVariables {
+	if p.deniesByDefault() && !t.admits(text) || p.masker.hidesCode(text, t) {
 		p.hideText(start, raw, hide)
 		return
 	}
@@ -308,7 +353,7 @@ func (p *pass) variable(t treatment) bool {
 		return ok
 	}
 	text := p.plain(start, raw)
-	if t == keep && text[0] != '{' && text[0] != '[' { // in an object, names count again
+	if p.isVerbatim(text, t) && text[0] != '{' && text[0] != '[' { // in an object, names count again
 		return true
 	}
 	if !json.Valid(text) {
@@ -321,7 +366,7 @@ func (p *pass) variable(t treatment) bool {
 
 // embedded treats the valid JSON that the string from start to at contains.
 func (p *pass) embedded(start int, text []byte, t treatment) {
-	inner := pass{masker: p.masker, in: text, depth: p.depth, inVariables: p.inVariables, inPayment: p.inPayment}
+	inner := pass{masker: p.masker, in: text, depth: p.depth, isExport: p.isExport, inVariables: p.inVariables, inPayment: p.inPayment}
 	if !inner.value(t) { // nested too deeply
 		p.replace(start, quote(inner.broken()))
 	} else if inner.out != nil {

@@ -74,11 +74,21 @@ func Handler(inner slog.Handler, m *Masker, keep ...string) slog.Handler {
 			return a, true
 		case a.Value.Kind() == slog.KindString && networkAddress(a.Value.String()):
 			return a, true
-		case m.of([]byte(a.Key)) == hide:
+		case m.hidesAttribute(a):
 			return slog.String(a.Key, hidden), true
 		}
 		return a, false
 	})
+}
+
+// hidesAttribute reports whether nothing of an attribute is logged. The message and the code of a job's outcome may quote its variables.
+func (m *Masker) hidesAttribute(a slog.Attr) bool {
+	t := m.of([]byte(a.Key))
+	if a.Key == "message" || a.Key == "code" {
+		text := a.Value.String()
+		return text != "" && !t.admits([]byte(text))
+	}
+	return t == hide
 }
 
 // hostName is the name of a machine: a number alone is none.

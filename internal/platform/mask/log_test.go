@@ -34,3 +34,13 @@ func TestPersonalDataInTexts(t *testing.T) {
 		}
 	}
 }
+
+func TestAJobsMessageAndCodeAreLoggedOnlyIfTheyCannotBeAName(t *testing.T) {
+	var out strings.Builder
+	log := slog.New(mask.Handler(slog.NewTextHandler(&out, nil), nil))
+	log.Info("job not done", "code", "Ann", "message", "Ann is listed")
+	log.Info("job not done", "code", "OVER_LIMIT")
+	if got := out.String(); strings.Contains(got, "Ann") || !strings.Contains(got, "OVER_LIMIT") {
+		t.Error(got)
+	}
+}

@@ -1,5 +1,5 @@
-// Package mask hides personal data and secrets before they leave the process: in logs, and in the records that exporters
-// send. What is hidden is said once, by the names of fields and by patterns (docs/reference/masking.md). In records a value is
+// Package mask hides personal data and secrets before they leave the process: in logs, and in the records that exporters send
+// (docs/reference/masking.md). In records and in variables, every string is hidden unless its field is listed as readable. A value is
 // replaced by a pseudonym, the same for the same value, so that records can still be joined.
 package mask
 
@@ -16,7 +16,7 @@ import (
 	"sync/atomic"
 )
 
-// Fields are the names of fields that are hidden when nothing else is said, whatever is in them. Capitals, - and _ do
+// Fields are the names of fields that are hidden wherever they occur, whatever is in them. Capitals, - and _ do
 // not count; * at the beginning stands for anything.
 var Fields = slices.Concat(persons, freeText, secrets)
 
@@ -41,41 +41,28 @@ var secrets = []string{
 // addresses, and tokens of JWT and of Authorization headers.
 var Patterns = []string{"pan", "iban", "msisdn", "email", "token"}
 
-// kept are fields whose text is left as it is, also where it looks like a pattern: what operators and auditors go by.
-var kept = []string{
-	"transactionId", "clientRefId", "correlationId", "clientCorrelationId", "requestId", "transactionRequestId", "transferId", "quoteId", "batchId",
-	"originalTransactionId", "reference", "businessKey", "amount", "timestamp", "resource", "checksum", "processInstanceKey", "elementInstanceKey",
-	"jobKey", "key", "by", "assignee", "candidateUsers", "candidateUsersList", "createdBy", "decidedBy",
-}
-
-// Options say what is hidden.
+// Options configure a masker.
 type Options struct {
-	// Fields are names of fields, as Fields, which "usual" among them stands for; Patterns some of Patterns. nil takes all
-	// of those, an empty list nothing. "unlisted" among Fields also hides every variable that is not known to be harmless,
-	// and "clear:NAME" declares one harmless.
-	Fields, Patterns []string
+	// Fields are hidden in addition to the package's [Fields]. The entry "clear:NAME" makes a field readable instead.
+	Fields []string
+	// Patterns are some of the package's [Patterns]. nil means all of them, and an empty list none.
+	Patterns []string
 	// Key makes the pseudonyms: who does not have it cannot find out a value by trying.
 	Key []byte
 }
 
-// treatment is what happens to the text of a field.
-type treatment uint8
+const clearPrefix = "clear:"
 
-const (
-	patterns treatment = iota // hides what looks like a pattern
-	hide                      // hides all
-	keep                      // hides nothing
-	harmless                  // as patterns, even where unlisted variables are hidden
-	staff                     // as harmless, for an object that says which user acted
-)
+// impliedEntries are what earlier releases needed in Options.Fields to get what now always holds.
+var impliedEntries = []string{"usual", "unlisted"}
 
 // Masker hides what its options say. It is safe for use by many goroutines.
 type Masker struct {
 	fields     map[string]treatment // by folded name
 	endings    []ending
 	typed      bool // values of variables are JSON, not texts of JSON
-	parties    bool // payer and payee are hidden where they are strings
-	unlisted   bool // in variables, every field without a treatment is hidden
+	forViewers bool // payer, payee and errorInformation are hidden where they are strings, and so is prose in a code
+	showsAll   bool // unlisted variables are readable, as operators need them
 	inEnvelope bool // a field of a record's envelope is hidden
 	patterns   map[string]bool
 	hashes     sync.Pool
@@ -90,36 +77,29 @@ type ending struct {
 
 // New makes a masker; an error names a pattern that there is not.
 func New(o Options) (*Masker, error) {
+	o.Fields = slices.Concat(Fields, o.Fields)
+	return newMasker(o)
+}
+
+// newMasker is New without the package's [Fields].
+func newMasker(o Options) (*Masker, error) {
 	m := &Masker{fields: map[string]treatment{}, patterns: map[string]bool{}}
-	if o.Fields == nil {
-		o.Fields = Fields
-	}
 	if o.Patterns == nil {
 		o.Patterns = Patterns
 	}
-	for _, name := range kept {
-		m.fields[fold(name)] = keep
+	for t, names := range readable {
+		for _, name := range names {
+			m.fields[fold(name)] = t
+		}
 	}
-	for _, name := range harmlessFields {
-		m.fields[fold(name)] = harmless
-	}
-	for _, name := range staffRecords {
-		m.fields[fold(name)] = staff
-	}
-	fields := slices.Clone(o.Fields)
-	if at := slices.Index(fields, "usual"); at >= 0 {
-		fields = slices.Replace(fields, at, at+1, Fields...)
-	}
-	for _, name := range fields {
+	for _, name := range o.Fields {
 		field, isClear := strings.CutPrefix(name, clearPrefix)
 		switch {
 		case fold(field) == "":
 			return nil, fmt.Errorf("mask.fields has %q, which is not a field name", name)
-		case name == unlistedKeyword:
-			m.unlisted = true
 		case isClear:
-			m.treat(field, harmless)
-		default:
+			m.treat(field, cleared)
+		case !slices.Contains(impliedEntries, name):
 			m.treat(field, hide)
 		}
 	}
@@ -186,7 +166,7 @@ func (m *Masker) judge(name []byte) treatment {
 	var space [64]byte
 	folded := appendFolded(space[:0], name)
 	t, listed := m.fields[string(folded)] // without an allocation
-	if listed && t != harmless && t != staff {
+	if listed && (t == hide || t == keep || t == identifier) {
 		return t
 	}
 	for _, e := range m.endings {

@@ -43,7 +43,7 @@ func TestWhatIsHiddenInRecords(t *testing.T) {
 		// variables: JSON in a string
 		{`{"value":{"name":"msisdn","scopeKey":7,"value":"27710101999"}}`, `{"value":{"name":"msisdn","scopeKey":7,"value":"\"<>\""}}`},
 		{`{"value":{"name":"to","scopeKey":7,"value":"\"27710101999\""}}`, `{"value":{"name":"to","scopeKey":7,"value":"\"<>\""}}`},
-		{`{"value":{"name":"n","scopeKey":7,"value":"27710101999"}}`, `{"value":{"name":"n","scopeKey":7,"value":"27710101999"}}`},
+		{`{"value":{"name":"n","scopeKey":7,"value":"27710101999"}}`, `{"value":{"name":"n","scopeKey":7,"value":"\"<>\""}}`},
 		{`{"value":{"name":"payer","scopeKey":7,"value":"{\"partyIdentifier\":\"2771\",\"amount\":\"10.50\"}"}}`, `{"value":{"name":"payer","scopeKey":7,"value":"{\"partyIdentifier\":\"<>\",\"amount\":\"10.50\"}"}}`},
 		{`{"request":"{\"a\":\"{\\\"pin\\\":\\\"1234\\\"}\"}"}`, `{"request":"{\"a\":\"{\\\"pin\\\":\\\"<>\\\"}\"}"}`},
 		// patterns
@@ -86,7 +86,8 @@ func TestPseudonymsJoinAndDependOnTheKey(t *testing.T) {
 
 func TestSettingsOfMasks(t *testing.T) {
 	m := masker(t, Options{Fields: []string{"colour"}, Patterns: []string{}})
-	if got := shown(m.JSON([]byte(`{"Colour":"red","msisdn":"27710101999"}`))); got != `{"Colour":"<>","msisdn":"27710101999"}` {
+	got := shown(m.JSON([]byte(`{"Colour":"red","msisdn":"1","m":"27710101999"}`)))
+	if got != `{"Colour":"<>","msisdn":"<>","m":"27710101999"}` {
 		t.Error(got)
 	}
 	if _, err := New(Options{Patterns: []string{"phone"}}); err == nil || !strings.Contains(err.Error(), "there are pan, iban") {
@@ -161,6 +162,9 @@ func shape(v any) any {
 	case map[string]any:
 		object := map[string]any{}
 		for name, member := range v {
+			if name == "é\n" || strings.HasPrefix(name, pseudonymPrefix) { // In a variable, such a key is masked.
+				name = "no word"
+			}
 			object[name] = shape(member)
 		}
 		return object
@@ -189,12 +193,12 @@ func FuzzJSON(f *testing.F) {
 	})
 }
 
-func BenchmarkJSON(b *testing.B) {
+func BenchmarkRecord(b *testing.B) {
 	m := masker(b, Options{})
 	text := fmt.Appendf(nil, `{"partitionId":1,"value":{"name":"payer","scopeKey":2251799813685249,"processInstanceKey":2251799813685249,"processDefinitionKey":2251799813685250,"bpmnProcessId":"transfer-local","tenantId":"<default>","value":"{\"partyIdType\":\"MSISDN\",\"partyIdentifier\":\"27710101999\"}"},"key":2251799813685251,"position":4711,"timestamp":1766082211000,"valueType":"VARIABLE","intent":"CREATED","recordType":"EVENT","rejectionType":"NULL_VAL","rejectionReason":"","sourceRecordPosition":4700,"brokerVersion":"8.9.0","recordVersion":1,"authorizations":{"authorized_tenants":["<default>"]},"operationReference":-1,"batchOperationReference":-1}`)
 	b.SetBytes(int64(len(text)))
 	b.ReportAllocs()
 	for b.Loop() {
-		m.JSON(text)
+		m.Record(text)
 	}
 }

@@ -29,10 +29,10 @@ func (m *Masker) named(text []byte) (start, end int) {
 // Value hides what is in a text that has a name and stands outside of records, as an attribute of a trace or a label of a
 // metric does.
 func (m *Masker) Value(name, text string) string {
-	switch m.of([]byte(name)) {
-	case keep:
+	switch t := m.of([]byte(name)); {
+	case t == keep || t == identifier:
 		return text
-	case hide:
+	case t == hide || m.hidesCode([]byte(text), t):
 		if text == "" {
 			return text
 		}

@@ -22,5 +22,5 @@ func (m *Masker) ofPaymentField(name []byte) treatment {
 	case "attributes", "metadata":
 		return m.of([]byte("extensionList"))
 	}
-	return patterns
+	return unlisted
 }

@@ -26,16 +26,23 @@ func (m *Masker) hidesEnvelope() bool {
 	return false
 }
 
-// Record gives the same result as JSON, but reads only the value of an exported record. The envelope is more than half of most
-// records, and has no caller's text unless it is that of a rejection.
+// Record masks a record or an event for an export. Unlike JSON, it hides every string whose field is not listed as readable.
+//
+// Of a record it reads only the value. The envelope is more than half of most records, and has no caller's text unless it is that of a
+// rejection.
 func (m *Masker) Record(text []byte) []byte {
 	at := bytes.Index(text, valueStart)
 	if m.inEnvelope || at < 0 || !bytes.HasPrefix(text, recordStart) {
-		return m.JSON(text)
+		return m.wholeExport(text)
 	}
-	p := pass{masker: m, in: text, at: at + len(valueStart), depth: 1}
-	if !p.value(patterns) || !bytes.HasPrefix(text[p.at:], valueEnd) || !bytes.Contains(text[p.at:], noRejection) {
-		return m.JSON(text)
+	p := pass{masker: m, in: text, at: at + len(valueStart), depth: 1, isExport: true}
+	if !p.value(unlisted) || !bytes.HasPrefix(text[p.at:], valueEnd) || !bytes.Contains(text[p.at:], noRejection) {
+		return m.wholeExport(text)
 	}
 	return p.result()
+}
+
+func (m *Masker) wholeExport(text []byte) []byte {
+	p := pass{masker: m, in: text, isExport: true}
+	return p.whole()
 }

@@ -10,10 +10,9 @@ import (
 // typed says that the values of variables are JSON, as in the operations API; else they are texts of JSON, as in records. A hidden value has
 // the same pseudonym as long as the masker is used.
 func Secrets(typed bool) *Masker {
-	key := make([]byte, 32)
-	_, _ = rand.Read(key)                                                               // never fails (crypto/rand)
-	m, _ := New(Options{Fields: secrets, Patterns: []string{"pan", "token"}, Key: key}) // they are there
-	m.typed = typed
+	// It fails only for an unknown pattern.
+	m, _ := newMasker(Options{Fields: secrets, Patterns: []string{"pan", "token"}, Key: []byte(rand.Text())})
+	m.typed, m.showsAll = typed, true
 	for _, name := range slices.Concat(persons, []string{"payer", "payee", "*identifier"}) { // a long phone number may pass for a card
 		m.treat(name, keep)
 	}

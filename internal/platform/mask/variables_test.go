@@ -1,6 +1,7 @@
 package mask_test
 
 import (
+	"cmp"
 	"regexp"
 	"strings"
 	"testing"
@@ -9,7 +10,7 @@ import (
 )
 
 func TestUnlistedVariablesAreMasked(t *testing.T) {
-	m, err := mask.New(mask.Options{Fields: []string{"usual", "unlisted", "clear:orderId"}})
+	m, err := mask.New(mask.Options{Fields: []string{"clear:orderId"}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -25,6 +26,10 @@ func TestUnlistedVariablesAreMasked(t *testing.T) {
 		`{"variables":{"payeeRail":"bank","rounding":"half-up","feeAccount":"<fees>","legs":[{"id":"fee","side":"credit","name":"<Ann>"}]}}`,
 		`{"variables":{"results":[{"reference":"t:hold","finding":"done","reason":"<Ann>","providerReference":"<Ann>"}]}}`,
 		`{"variables":{"customData":[{"action":{"by":"<Ann>"}}]}}`,
+		`{"variables":{"status":"<Ann Lee>","reference":"<rent of Ann>","action":"<call Ann>","errorCode":"<Ann>","code":"OVER_LIMIT"}}`,
+		`{"name":"reference","scopeKey":1,"value":"\"<Ann Lee>\""}`,
+		`{"name":"type","scopeKey":1,"value":"\"<Ann>\""}`,
+		`{"variables":{"scores":{"<Ann Lee>":1}},"customHeaders":{"name":"<Ann>"}}`,
 	} {
 		got := string(m.JSON([]byte(strings.NewReplacer("<", "", ">", "").Replace(text))))
 		if pseudonym.ReplaceAllString(got, "*") != marked.ReplaceAllString(text, "*") {
@@ -33,14 +38,17 @@ func TestUnlistedVariablesAreMasked(t *testing.T) {
 	}
 }
 
-func TestTheHubsOwnCopiesAreMaskedByDefault(t *testing.T) {
-	m, err := mask.New(mask.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	got := string(m.JSON([]byte(`{"variables":{"payment":{"payerName":"Ann","payeeName":"Ann","payerAccount":"Ann","payeeAccount":"Ann"},
-		"note":"Ann","customData":[{"key":"colour","value":"Ann"}],"partyId":"Ann","orderId":"A1"}}`)))
-	if strings.Contains(got, `"Ann"`) || !strings.Contains(got, `"A1"`) {
-		t.Error(got)
+func TestEarlierListsOfFieldsGiveTheSameResultAsNone(t *testing.T) {
+	const text = `{"variables":{"payment":{"payerName":"Ann"},"note":"Ann","customData":[{"key":"colour","value":"Ann"}],"customer":"Ann"}}`
+	var first string
+	for _, fields := range [][]string{nil, {}, {"usual"}, {"usual", "unlisted"}, mask.Fields, {"shoeSize"}} {
+		m, err := mask.New(mask.Options{Fields: fields})
+		if err != nil {
+			t.Fatal(err)
+		}
+		got := string(m.Record([]byte(text)))
+		if first = cmp.Or(first, got); got != first || strings.Contains(got, `"Ann"`) {
+			t.Errorf("with %q it is exported as %s", fields, got)
+		}
 	}
 }

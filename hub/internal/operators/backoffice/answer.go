@@ -112,7 +112,12 @@ func (a *API) answer(w http.ResponseWriter, r *http.Request, body any, err error
 	h.Set("Cache-Control", "no-store")
 	h.Set("X-Content-Type-Options", "nosniff")
 	w.WriteHeader(code)
-	_, _ = w.Write(append(a.masker(r.Context()).JSON(text), '\n')) // the caller is gone when this fails
+	masker := a.masker(r.Context())
+	switch body.(type) {
+	case ErrorCode, []ErrorCode: // Their errorMessage is payhub's own text.
+		masker = a.secrets
+	}
+	_, _ = w.Write(append(masker.JSON(text), '\n')) // the caller is gone when this fails
 }
 
 var statusOfCode = map[action.Code]int{

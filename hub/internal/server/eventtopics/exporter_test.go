@@ -19,6 +19,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/clients/feed"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/ops/opsstore"
+	"github.com/payhub/payhub/internal/payment/public"
 	"github.com/payhub/payhub/internal/platform/mask"
 )
 
@@ -152,6 +153,7 @@ func TestFieldsThatNoPatternFindsAreMasked(t *testing.T) {
 	const private = "private"
 	var e feed.Event
 	e.Data.ID, e.Data.From.ID, e.Data.To.SubID, e.Data.To.Name, e.Data.Description = "p-1", private, private, private, private
+	e.Data.Failure, e.Data.Reference = &public.Failure{Code: private, Message: private}, "rent of "+private
 	message, err := (&encoder{masker: masker}).event(topic, "green", e)
 	if text := string(message.Value); err != nil || strings.Contains(text, private) || !strings.Contains(text, `"id":"p-1"`) {
 		t.Errorf("got %s, %v", text, err)
@@ -163,7 +165,7 @@ func TestATypedEffectIsMaskedAndMatchesTheSchema(t *testing.T) {
 		"by":"ada@bank.example","reason":"ticket 1","at":"2027-01-01T00:00:00Z","targets":[],"approval":true,"effect":"pays private",
 		"typedEffect":{"movements":[{"from":{"role":"suspense","tenantId":"green"},"to":{"account":"private","holder":"private"},
 		"amount":{"amount":"1.00","currency":"USD"}}],"attempts":["credit"],"warnings":[{"code":"PAID_TWICE","transactionId":"p-1"}]}}}`
-	masker, err := mask.New(mask.Options{Fields: []string{"usual", "unlisted"}})
+	masker, err := mask.New(mask.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -71,7 +71,7 @@ func (c *encoder) encode(head envelope, maskAs string, data any) ([]byte, error)
 	c.buffer.WriteByte('}')
 	text := c.buffer.Bytes()
 	if c.masker != nil {
-		text = c.masker.JSON(text)
+		text = c.masker.Record(text)
 	}
 	text, isObject := bytes.CutPrefix(text, []byte(start))
 	if !isObject {

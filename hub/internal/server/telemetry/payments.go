@@ -178,6 +178,7 @@ func (m *paymentMetrics) tenant(id string) string {
 }
 
 // LogEnds logs each payment that ends without being committed, until ctx ends. It runs apart so that partitions never wait for the log.
+// It leaves out the reason, in which a hook or a provider may name a person.
 func (p *Partitions) LogEnds(ctx context.Context) {
 	for {
 		select {
@@ -186,7 +187,7 @@ func (p *Partitions) LogEnds(ctx context.Context) {
 			if e.status.State == contract.InDoubt {
 				level = slog.LevelWarn // it needs an operator
 			}
-			p.payments.log.Log(ctx, level, "a payment ended without being committed", "state", e.status.State, "reason", e.status.Reason,
+			p.payments.log.Log(ctx, level, "a payment ended without being committed", "state", e.status.State, "code", e.status.Code,
 				"transactionId", e.transaction, "tenant", e.tenant, "processInstanceKey", e.instance)
 		case <-ctx.Done():
 			return

@@ -1,0 +1,55 @@
+package mask
+
+// A flow can copy a name or an account into any variable, message or error, and a masker must give the same result for a record whenever
+// it is exported. So it cannot follow values. Instead it denies by default: only the fields that are listed here stay readable.
+
+// readable lists fields by their treatment.
+var readable = map[treatment][]string{
+	// The names of users, which may look like a pattern.
+	keep: {"by", "assignee", "candidateUsers", "candidateUsersList", "createdBy", "decidedBy"},
+	// What operators and auditors search by.
+	identifier: {
+		"transactionId", "clientRefId", "correlationId", "clientCorrelationId", "requestId", "transactionRequestId", "transferId", "quoteId",
+		"batchId", "originalTransactionId", "reference", "businessKey", "amount", "timestamp", "resource", "checksum", "processInstanceKey",
+		"elementInstanceKey", "jobKey", "key",
+	},
+	// The hub's states and times, and the ids of institutions, models and payments.
+	harmless: {
+		"state", "status", "outcome", "transferState", "decision", "operation", "kind", "settle", "role", "hook",
+		"currency", "payerCurrency", "amountType", "bearer", "partyIdType", "scenario", "initiator", "initiatorType", "latePolicy", "notified",
+		"tenant", "tenantId", "payeeTenant", "payeeTenantId", "fspId", "payerFsp",
+		"payeeFsp", "initiatorFspId", "destinationFspId", "source", "channel",
+		"id", "actionId", "refundId", "refundOf", "incomingTransferId", "holdKey", "releaseKey", "incidentKey", "inboxKey",
+		"process", "bpmnProcessId", "elementId", "method", "api", "at", "until", "expiration", "originDate", "takenAt",
+		// Payments with legs, in their variables and journals.
+		"side", "leg", "finding", "rail", "payerRail", "payeeRail", "rounding", "traceparent",
+		"returnOf", "parkedAt", "retryAt", "activeAt",
+		"timeoutMillis", "acceptedAt", "changedAt", "sentAt", "since",
+	},
+	code:  {"code", "schemeCode", "errorCode", "reasonCode", "purpose"},
+	staff: {"access", "action", "approval", "actionSuspension", "actionCancellation", "operator"},
+	structure: {
+		// The envelope of a record.
+		"valueType", "intent", "recordType", "rejectionType", "brokerVersion", "authorized_tenants",
+		// What the engine or a model supplies to its value.
+		"name", "type", "worker", "errorType", "escalationCode", "messageName", "signalName", "bpmnElementType", "bpmnEventType",
+		"jobKind", "jobListenerEventType", "changedAttributes", "updateSemantics", "tenantIds", "queueId", "exporterId",
+		"targetElementId", "sourceElementId", "afterElementId", "throwElementId", "catchElementId", "startEventId", "catchEventId",
+		"throwEventId", "compensableActivityId", "compensationHandlerId", "condition", "variableNames", "variableEvents", "fetchVariables",
+		"resourceId", "resourceName", "resourceProp", "versionTag", "namespace", "formId", "candidateGroupsList", "dueDate", "followUpDate",
+		"decisionId", "decisionName", "decisionType", "decisionRequirementsId", "decisionRequirementsName", "failedDecisionId",
+		"decisionEvaluationInstanceKey", "inputId", "inputName", "ruleId", "outputId", "outputName",
+		"idempotencyKey", "bodyHash", "scheduledAt",
+		// The events of payments and batches.
+		"institution", "bankCode", "system", "grant", "providerReference", "providerCode", "party", "payment",
+		"batch", "original", "startedBy", "started", "repeatOf", "repeats", "transfer", "retryOf", "duplicateOf",
+		"createdAt", "completedAt", "executeAt", "expiresAt",
+	},
+}
+
+// staffFields stay readable in an object that records what a user did. The first three name the user.
+var staffFields = map[string]treatment{
+	"who": keep, "subject": keep, "owner": keep,
+	"changes": keep, // of keys, roles and settings
+	"via":     cleared, "what": cleared, "remote": cleared, "reason": cleared, "from": cleared, "to": cleared,
+}
