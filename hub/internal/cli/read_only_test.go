@@ -14,20 +14,19 @@ func TestACommandThatReadsCreatesNothing(t *testing.T) {
 		"inbox key":                      "hub.key",
 		"inbox key --data DIR/data":      "hub.key",
 		"audit verify --heads DIR/heads": "audit.key",
-		"audit tail":                     "",
-		"audit replay --payment 1":       "",
-		"audit export --dir DIR/out":     "",
+		"audit tail":                     "no such file",
+		"audit replay --payment 1":       "audit.key",
+		"audit export --dir DIR/out":     "audit.key",
 		"config show":                    "",
 		"backup list --from DIR/backups": "",
 
-		"backup replay --from DIR/backups --dry-run --store DIR/store.db --tail DIR/tail.db": "",
+		"backup replay --from DIR/backups --dry-run --store DIR/store.db --tail DIR/tail.db": "audit.key",
 	} {
 		dir := t.TempDir()
 		r := payhub([]string{
 			"PAYHUB_ENGINE_DATA=" + filepath.Join(dir, "data"), "PAYHUB_EXPORTERS=[{kind: file, dir: " + filepath.Join(dir, "audit") + "}]",
 			"PAYHUB_BACKUP_STORE=" + filepath.Join(dir, "backups"), "PAYHUB_MANAGEMENT_ADDRESS=127.0.0.1:1", "PAYHUB_ADDRESS=127.0.0.1:1",
 		}, strings.Fields(strings.ReplaceAll(command, "DIR", dir))...)
-		t.Log(command, r.code, r.err)
 		if wantError != "" && (r.code == 0 || !strings.Contains(r.err, wantError)) {
 			t.Errorf("%s: %+v", command, r)
 		}

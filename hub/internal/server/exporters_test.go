@@ -57,8 +57,8 @@ func TestTheStoreIsFilledFromKafkaOnlyWithAllThatItNeeds(t *testing.T) {
 		{`[]`, "exporters has no Kafka exporter"},
 		{`[{kind: kafka, brokers: ['a:1']}]`, "leaves out events of JOB_BATCH"},
 		{`[{kind: kafka, brokers: ['a:1'], filter: {records: [command], include: [usual, job_batch]}}]`, "leaves out events of JOB"},
-		{`[{kind: file, dir: x}, {kind: kafka, brokers: ['a:1'], filter: {include: [usual, job_batch]}}]`, ""},
-		{`[{kind: kafka, brokers: ['a:1'], filter: {include: [usual, job_batch, journal]}}]`, ""},
+		{`[{kind: file, dir: x}, {kind: kafka, brokers: ['a:1'], mask: false, filter: {include: [usual, job_batch]}}]`, ""},
+		{`[{kind: kafka, brokers: ['a:1'], mask: false, filter: {include: [usual, job_batch, journal]}}]`, ""},
 	} {
 		loaded, err := config.Load(config.Sources{Environ: []string{"PAYHUB_EXPORTERS=" + c.exporters}})
 		if err != nil {
