@@ -1,6 +1,7 @@
 package contract
 
-// ActionResumeLedger ends the stop of a built-in ledger that was set back. Its ActionDetails.Reference is the number of that stop.
+// ActionResumeLedger ends the stop of a built-in ledger that was set back. Its ActionDetails.Reference is the number of that stop,
+// or names the restart of a server that could not be compared with the operations store.
 const ActionResumeLedger ActionKind = "resume-ledger"
 
 // The decisions of [ActionResumeLedger].

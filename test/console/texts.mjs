@@ -61,6 +61,7 @@ const cases = [
   ['receivables', '60.00', { ...parties, account: 'green-4' }, '!recover write-off'],
   ...['failing', 'paused'].map(cause => [`webhooks ${cause}`, '', {}, 'disable-webhook']),
   ...['ledger', 'engine', 'restore'].map(cause => [`stops ${cause}`, '', { place: 'greenbank' }, '']),
+  ['stops ledger', '', { place: 'greenbank', variant: 'restarted' }, 'resume-ledger'],
   ...['expiring', 'expired'].map(cause => [`keys ${cause}`, '', { client: 'shop', date: '2026-05-04' }, '']),
 ];
 

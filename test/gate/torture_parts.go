@@ -105,6 +105,7 @@ func (s tortureSteps) addSuites() {
 		verboseTest+"-run='HoldsAllMembersForOneDecision|SubmitsNothingAgain|LargePayrollIsOneSubmission' ./test/rails")
 	s.add("long", "redundant histories", verboseTest+"-run='^TestRedundantHistories$' ./test/histories")
 	s.add("long", "mock-bank", verboseTest+"-run='^TestMockBankPaysAFile$' ./connectors/rail")
+	s.add("long", "a ledger without its store", verboseTest+"-run='^TestARestartedLedgerWhoseStoreIsLost' ./test/rails")
 	s.add("long", "a month's closes", verboseTest+"-run='^TestAMonthEndsWithEachFloatAtItsProvidersBalance$' ./test/rails")
 	s.add("long", "loops of 100,000", verboseTest+"-run='^TestLargeLoopsComplete$' ./engine/core")
 	// Fuzzing instruments every dependency. On an empty cache, that build alone would outlast the share of the part fuzz.

@@ -58,7 +58,7 @@ func auditLedgers(h *Host, store *ops.Store) error {
 			}
 			return source.FindLost(ctx, since)
 		}
-		h.onActive(func() { witness.AuditWith(findLost, true) })
+		h.onActive(func() { witness.AuditWith(findLost) })
 	}
 	return nil
 }

@@ -84,6 +84,6 @@ func placeResumeLedgerCommand(a *kit.App) *cobra.Command {
 		},
 	}
 	o.AddTo(c)
-	c.Flags().BoolVar(&acceptLoss, "accept-loss", false, "write nothing, and continue with the ledger as it is")
+	c.Flags().BoolVar(&acceptLoss, "accept-loss", false, "write nothing, and continue with the ledger as it is, compared or not")
 	return c
 }

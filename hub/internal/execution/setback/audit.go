@@ -2,6 +2,7 @@ package setback
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams/ledger"
@@ -11,7 +12,7 @@ import (
 // other nodes compare those with a server that has restarted.
 
 const (
-	// auditWait is how long payments wait for that audit, unless it is required. It then goes on beside them.
+	// auditWait is how long that audit may take before the ledger is reported as stopped.
 	auditWait = 20 * time.Second
 	// auditTimeout bounds one attempt.
 	auditTimeout = 10 * time.Minute
@@ -29,6 +30,8 @@ type audit struct {
 	// from is the last observation before the restart. Its mark covers all earlier operations.
 	from        sighting
 	restartedAt time.Time
+	// server identifies the restart. It is the same on every node.
+	server string
 }
 
 // sighting says when a node has seen some books on a server.
@@ -41,18 +44,18 @@ type sighting struct {
 
 func (a audit) isDue() bool { return !a.restartedAt.IsZero() }
 
-// AuditWith sets the source of the audits. If they are required, payments wait for each for as long as it takes. A node without an
-// operations store has no source, and relies on the audits of the others.
-func (w *Witness) AuditWith(find FindLost, isRequired bool) {
+// AuditWith sets the source of the audits. Payments wait for each, until it ends or is waived. A node without an operations store has no
+// source, and relies on the audits of the others.
+func (w *Witness) AuditWith(find FindLost) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.findLost, w.requiresAudits = find, isRequired
+	w.findLost = find
 	signal(w.wakeAudit)
 }
 
 // requireAudit follows a restart. An audit that is not finished yet keeps its beginning.
 func (w *Witness) requireAudit() {
-	w.audit = audit{from: w.lastAudited(), restartedAt: w.now()}
+	w.audit = audit{from: w.lastAudited(), restartedAt: w.now(), server: w.own.server}
 	signal(w.wakeAudit)
 }
 
@@ -64,14 +67,35 @@ func (w *Witness) lastAudited() sighting {
 	return w.seen
 }
 
-// awaitsAudit reports whether payments wait for an audit that is not late yet.
+// awaitsAudit reports whether payments wait for an audit.
 func (w *Witness) awaitsAudit() bool {
-	return w.findLost != nil && w.audit.isDue() && w.now().Sub(w.audit.restartedAt) < auditWait
+	return w.findLost != nil && w.audit.isDue() && !slices.Contains(w.stop.waived, w.audit.server)
 }
 
-// lacksRequiredAudit reports whether payments wait for an audit that is late.
-func (w *Witness) lacksRequiredAudit() bool {
-	return w.requiresAudits && w.audit.isDue() && w.now().Sub(w.audit.restartedAt) >= auditWait
+func (w *Witness) isAuditLate() bool {
+	return w.awaitsAudit() && w.now().Sub(w.audit.restartedAt) >= auditWait
+}
+
+// LateAudit returns the restarted server if the ledger is stopped only because its audit is late, and otherwise "".
+func (w *Witness) LateAudit() (server string) {
+	if w == nil {
+		return ""
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.stop.Active || len(w.missing) > 0 || !w.isAuditLate() {
+		return ""
+	}
+	return w.audit.server
+}
+
+// WaiveAudit lets the payments of all nodes continue on a restarted server. The audit stays due, and still stops the ledger if it finds
+// a loss. It is idempotent.
+func (w *Witness) WaiveAudit(ctx context.Context, server, action string) error {
+	if err := w.log.appendWaiver(ctx, server, action); err != nil {
+		return err
+	}
+	return w.read(ctx, 0)
 }
 
 func (w *Witness) runAudits(ctx context.Context) {

@@ -20,18 +20,18 @@ func storeIsDown(context.Context, time.Time) ([]ledger.Record, error) {
 	return nil, errors.New("connection refused")
 }
 
-// restartedLongAgo returns a node that saw its ledger's server restart a minute ago, and whose operations store is down.
-func restartedLongAgo(t *testing.T, isRequired bool) node {
+// restartedLongAgo returns a node that saw its ledger's server restart a minute ago, and which audits it with find.
+func restartedLongAgo(t *testing.T, engine *registers, find setback.FindLost) node {
 	n := open(t, filepath.Join(t.TempDir(), "books.db"))
 	var behind atomic.Int64
 	behind.Store(int64(time.Minute))
 	n.Witness = setback.New(setback.Options{
-		Books: n.Ledger, Engine: &registers{}, Owner: "green", File: filepath.Join(t.TempDir(), "mark"), Log: slog.New(slog.DiscardHandler),
+		Books: n.Ledger, Engine: engine, Owner: "green", File: filepath.Join(t.TempDir(), "mark"), Log: slog.New(slog.DiscardHandler),
 		Now: func() time.Time { return time.Now().Add(-time.Duration(behind.Load())) },
 	})
-	n.AuditWith(storeIsDown, isRequired)
+	n.AuditWith(find)
 	must(t, n.hold(t, "before", 1))
-	n.Observe(ledger.Observation{Restarted: true})
+	n.Observe(ledger.Observation{Restarted: true, Server: "second"})
 	expectStopped(t, n.hold(t, "at once", 1))
 	behind.Store(0)
 	var running sync.WaitGroup
@@ -40,15 +40,15 @@ func restartedLongAgo(t *testing.T, isRequired bool) node {
 	return n
 }
 
-func TestByDefaultARestartedLedgerGoesOnWithoutTheStore(t *testing.T) {
-	must(t, restartedLongAgo(t, false).hold(t, "after", 1))
+func TestANodeWithoutAStoreContinuesAfterARestart(t *testing.T) {
+	must(t, restartedLongAgo(t, &registers{}, nil).hold(t, "after", 1))
 }
 
-func TestARequiredAuditStopsTheLedgerUntilOneOfItsExits(t *testing.T) {
+func TestALateAuditStopsTheLedgerUntilOneOfItsExits(t *testing.T) {
 	nothingIsLost := func(context.Context, time.Time) ([]ledger.Record, error) { return nil, nil }
 	for name, exit := range map[string]func(*testing.T, node){
-		"the store returns":         func(_ *testing.T, n node) { n.AuditWith(nothingIsLost, true) },
-		"the setting is turned off": func(_ *testing.T, n node) { n.AuditWith(storeIsDown, false) },
+		"the store returns":   func(_ *testing.T, n node) { n.AuditWith(nothingIsLost) },
+		"the audit is waived": func(t *testing.T, n node) { must(t, n.WaiveAudit(t.Context(), n.LateAudit(), "action")) },
 		"a loss is found and accepted": func(t *testing.T, n node) {
 			n.Observe(ledger.Observation{Missing: n.Expect(identityOf(t, n)).Marks})
 			stop, err := n.Last(t.Context())
@@ -57,14 +57,33 @@ func TestARequiredAuditStopsTheLedgerUntilOneOfItsExits(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			n := restartedLongAgo(t, true)
+			n := restartedLongAgo(t, &registers{}, storeIsDown)
 			expectStopped(t, n.hold(t, "after", 1))
-			if reason := n.Reason(); !strings.Contains(reason, "checks.ledgerRestarts") {
+			if reason := n.Reason(); !strings.Contains(reason, "resume-ledger --accept-loss") {
 				t.Errorf("the reason is %q", reason)
 			}
 			exit(t, n)
 			testkit.Eventually(t, "the ledger continues", func() bool { return n.hold(t, "after", 1) == nil })
 		})
+	}
+}
+
+func TestAWaiverCoversOneRestartOnAllNodesAndHidesNoLoss(t *testing.T) {
+	engine := &registers{}
+	first := restartedLongAgo(t, engine, storeIsDown)
+	must(t, first.WaiveAudit(t.Context(), "first", "stale"))
+	expectStopped(t, first.hold(t, "after", 1))
+	must(t, first.WaiveAudit(t.Context(), first.LateAudit(), "action"))
+
+	other := restartedLongAgo(t, engine, storeIsDown)
+	must(t, other.hold(t, "after", 1))
+	other.AuditWith(func(context.Context, time.Time) ([]ledger.Record, error) {
+		return []ledger.Record{{At: time.Now()}}, nil
+	})
+	testkit.Eventually(t, "the loss is found", func() bool { return strings.Contains(other.Reason(), "was set back") })
+	expectStopped(t, other.hold(t, "later", 1))
+	if server := other.LateAudit(); server != "" {
+		t.Errorf("a known loss can be waived as the restart of %q", server)
 	}
 }
 

@@ -20,6 +20,7 @@ const (
 	entryHour    = "hour "
 	entryStopped = "stopped "
 	entryLifted  = "lifted "
+	entryWaived  = "waived "
 )
 
 const (
@@ -39,7 +40,7 @@ type stopEntry struct {
 	Lifts       int           `json:"lifts"`
 	Missing     []ledger.Mark `json:"missing,omitempty"`
 	IntactUntil time.Time     `json:"intactUntil,omitzero"`
-	// Action is that of a lift.
+	// Action is that of a lift or a waiver.
 	Action string `json:"action,omitempty"`
 }
 
@@ -47,7 +48,7 @@ type stopEntry struct {
 //
 //   - One for each hour has that hour's marks, and expires.
 //   - One for each month has the first mark of each hour, and is pinned. It leads to the last hours that have marks.
-//   - One has the stops and their lifts, and is pinned.
+//   - One has the stops, their lifts and the waived audits, and is pinned.
 type sharedLog struct {
 	engine register.Engine
 	owner  string
@@ -84,6 +85,11 @@ func (l sharedLog) appendStop(ctx context.Context, stop stopEntry) error {
 func (l sharedLog) appendLift(ctx context.Context, number int, action string) error {
 	lift := sdk.Append{Name: fmt.Sprint(entryLifted, number), Variables: stopEntry{Lifts: number, Action: action}, Unique: true}
 	return l.register("stops").Append(ctx, register.Pin(), lift)
+}
+
+func (l sharedLog) appendWaiver(ctx context.Context, server, action string) error {
+	waiver := sdk.Append{Name: entryWaived + server, Variables: stopEntry{Action: action}, Unique: true}
+	return l.register("stops").Append(ctx, register.Pin(), waiver)
 }
 
 // entries returns those of a register whose names begin with one of some prefixes.
@@ -156,20 +162,22 @@ func (l sharedLog) readLastHours(ctx context.Context, now time.Time, except stri
 }
 
 func (l sharedLog) readStop(ctx context.Context) (stop Stop, _ error) {
-	entries, err := l.entries(ctx, "stops", entryStopped, entryLifted)
+	entries, err := l.entries(ctx, "stops", entryStopped, entryLifted, entryWaived)
 	for _, stored := range entries {
 		var e stopEntry
 		if err := json.Unmarshal(stored.Variables, &e); err != nil {
 			return Stop{}, err
 		}
 		switch {
+		case strings.HasPrefix(stored.Name, entryWaived):
+			stop.waived = append(stop.waived, strings.TrimPrefix(stored.Name, entryWaived))
 		case strings.HasPrefix(stored.Name, entryLifted):
 			if stop.Active && e.Lifts == stop.Number {
 				stop.Active, stop.LiftedAt = false, stored.At
 			}
 		case e.Lifts != stop.lifts(): // its node did not know of a lift yet
 		case !stop.Active:
-			stop = Stop{Number: e.Lifts + 1, Active: true, Missing: e.Missing, IntactUntil: e.IntactUntil, LiftedAt: stop.LiftedAt}
+			stop.Number, stop.Active, stop.Missing, stop.IntactUntil = e.Lifts+1, true, e.Missing, e.IntactUntil
 		default:
 			stop.Missing = append(without(stop.Missing, e.Missing), e.Missing...)
 			if e.IntactUntil.Before(stop.IntactUntil) {

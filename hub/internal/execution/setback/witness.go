@@ -48,6 +48,8 @@ type Stop struct {
 	IntactUntil time.Time
 	// LiftedAt is when a stop was last lifted.
 	LiftedAt time.Time
+	// waived are the servers on which payments need not wait for an audit.
+	waived []string
 }
 
 // lifts counts the stops that have ended.
@@ -95,8 +97,6 @@ type Witness struct {
 	seen     sighting
 	audit    audit
 	findLost FindLost
-	// requiresAudits is the tenant's checks.ledgerRestarts.
-	requiresAudits bool
 }
 
 // view says how far a node can rely on what it has read from the log.
@@ -176,20 +176,18 @@ func (w *Witness) reason() string {
 		confirmed := time.UnixMilli(missing[0].At).UTC().Format(time.RFC3339)
 		return "it was set back, and lacks an operation that it confirmed at " + confirmed + ". Run payhub place resume-ledger"
 	}
-	if w.lacksRequiredAudit() {
+	if w.isAuditLate() {
 		return "its server has restarted, and it cannot be compared with the operations store yet. " +
-			"Repair the store, or turn off the tenant's checks.ledgerRestarts"
+			"Repair the store, or run payhub place resume-ledger --accept-loss"
 	}
 	return ""
 }
 
 func (w *Witness) obstacle() error {
-	// This comes first, so that the end of the usual wait cannot fall between the two readings of the clock.
-	awaitsAudit := w.awaitsAudit()
 	if reason := w.reason(); reason != "" {
 		return fmt.Errorf("%w: %s", ErrStopped, reason)
 	}
-	if !w.view.current || awaitsAudit {
+	if !w.view.current || w.awaitsAudit() {
 		return fmt.Errorf("%w until this node knows what the ledger has confirmed to the others", ErrStopped)
 	}
 	return nil

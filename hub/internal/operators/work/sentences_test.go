@@ -21,6 +21,7 @@ func TestASummaryIsTheFirstSentenceWhoseFactsAreKnown(t *testing.T) {
 		{kindIncidents, "JOB_NO_RETRIES", Facts{Flow: "loan", Step: "post"}, "The flow loan has stopped with an error at the step “post”."},
 		{kindSuspense, "", Facts{Variant: "payee"}, "5.00 USD has arrived, but no account could take it."},
 		{"failedRows", "", Facts{Rows: 1, TotalRows: 5}, "One payment of a batch has failed"},
+		{"stops", "ledger", Facts{Place: "green", Variant: "restarted"}, "The ledger of green has restarted"},
 		{kindStatements, "", Facts{}, "Held statements."},
 	} {
 		item := Item{Cause: c.cause, Facts: c.facts, Amounts: []contract.Amount{{Value: "-5.00", Currency: "USD"}}}

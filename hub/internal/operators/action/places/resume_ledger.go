@@ -23,6 +23,9 @@ import (
 // maxListed bounds each list in the record of the action. The counts and the totals cover the rest.
 const maxListed = 100
 
+// restartPrefix begins the reference of an action that waives the audit of a restarted server, and is followed by that server.
+const restartPrefix = "restart "
+
 // Resumption is the request of [Kinds.ResumeLedger].
 type Resumption struct {
 	Reason   string            `json:"reason"`
@@ -32,6 +35,8 @@ type Resumption struct {
 
 // ResumeLedger ends the stop of a built-in ledger that was set back. The action records the number of the stop, so that its approval
 // cannot apply to a later one. A repair can be repeated after the stop has ended, and then collects overdrafts.
+//
+// If a restarted ledger cannot be compared with the operations store, accepting the loss lets its payments continue until it can.
 func (k *Kinds) ResumeLedger() action.Kind[Resumption] {
 	return action.Kind[Resumption]{
 		Rules: action.Rules{
@@ -74,9 +79,13 @@ func (k *Kinds) planResumption(ctx context.Context, _ action.Caller, r Resumptio
 		return action.Plan{}, action.Invalid("decision must be %s or %s", contract.DecideRepair, contract.DecideAcceptLoss)
 	}
 	l, err := k.findStop(ctx, r.Tenant)
+	reference := strconv.Itoa(l.stop.Number)
+	if server := l.witness.LateAudit(); server != "" && r.Decision == contract.DecideAcceptLoss {
+		reference = restartPrefix + server
+	}
 	return action.Plan{
 		Reason: r.Reason, Targets: []contract.ActionTarget{{Tenant: r.Tenant}}, AnyTenant: len(l.Tenants) > 1,
-		Details: contract.ActionDetails{Decision: r.Decision, Reference: strconv.Itoa(l.stop.Number)},
+		Details: contract.ActionDetails{Decision: r.Decision, Reference: reference},
 	}, err
 }
 
@@ -87,6 +96,9 @@ func (k *Kinds) stopOf(ctx context.Context, a contract.OperatorAction) (stoppedL
 	switch {
 	case err != nil:
 		return l, err
+	case strings.HasPrefix(a.Reference, restartPrefix) && l.stop.Active:
+		return l, action.Conflict("request the action again", "the ledger of %s is now known to have been set back", tenant)
+	case strings.HasPrefix(a.Reference, restartPrefix):
 	case !l.stop.Active && l.witness.Reason() != "":
 		return l, action.Conflict("see payhub doctor", "no loss of the ledger of %s is known yet: %s", tenant, l.witness.Reason())
 	case l.stop.Number == 0:
@@ -124,6 +136,11 @@ func (k *Kinds) resumptionEffect(ctx context.Context, a contract.OperatorAction)
 		return action.Effect{}, err
 	}
 	tenant := a.Targets[0].Tenant
+	if strings.HasPrefix(a.Reference, restartPrefix) {
+		e := action.Describe("the ledger of %s resumes before it is compared with the operations store", tenant)
+		e.Warn(contract.EffectWarning{Code: "ledger-not-compared"}, "; if its restart has lost debits, customers can spend them again")
+		return e, nil
+	}
 	if a.Decision == contract.DecideAcceptLoss { // It must not depend on the operations store, which may be lost too.
 		if !l.stop.Active {
 			return action.Effect{}, action.Conflict("see payhub place list", "the ledger of %s is not stopped", tenant)
@@ -215,7 +232,12 @@ func (k *Kinds) resumeLedger(ctx context.Context, a contract.OperatorAction, _ c
 	if err == nil && a.Decision == contract.DecideRepair {
 		item, err = k.repair(ctx, l)
 	}
-	if err == nil && item.Done {
+	switch server, isWaiver := strings.CutPrefix(a.Reference, restartPrefix); {
+	case err != nil, !item.Done:
+	case isWaiver:
+		err = l.witness.WaiveAudit(ctx, server, a.ID)
+		item = action.Succeeded("the ledger's payments continue, and it is compared once the operations store is back")
+	default:
 		err = l.witness.Lift(ctx, l.stop.Number, a.ID)
 		item.Detail += "; the ledger's payments continue"
 	}

@@ -98,6 +98,7 @@ export const correctionsEn = {
   'warning.holder-unchecked': 'The account’s holder was not checked',
   'warning.large-charge': 'The charge is more than a tenth of its payments, so check that no row is missing',
   'warning.late-report': 'If the provider reports this money under another reference, it is credited twice',
+  'warning.ledger-not-compared': 'If the restart has lost debits, customers can spend them again until the ledger is compared',
   'warning.loss-accepted': 'Lost debits can be spent again, lost credits stay missing, and payouts whose holds are lost are sent',
   'warning.may-be-return': 'This may be the return of a payout',
   'warning.late-refund': 'This books a refund that the rail has paid late. It debits the account, or opens a receivable for money that was moved from there',

@@ -99,6 +99,7 @@ export const correctionsFr: Record<keyof typeof correctionsEn, string> = {
   'warning.holder-unchecked': 'Le titulaire du compte n’est pas vérifié',
   'warning.large-charge': 'Les frais dépassent un dixième des paiements : vérifiez qu’aucune ligne ne manque',
   'warning.late-report': 'Si le prestataire signale ces fonds sous une autre référence, ils sont crédités deux fois',
+  'warning.ledger-not-compared': 'Si le redémarrage a perdu des débits, les clients peuvent les dépenser à nouveau jusqu’à la vérification',
   'warning.loss-accepted': 'Les débits perdus peuvent être dépensés à nouveau, les crédits perdus restent absents, et les versements dont la réservation est perdue sont envoyés',
   'warning.may-be-return': 'Il peut s’agir du retour d’un versement',
   'warning.late-refund': 'Cela comptabilise un remboursement payé tardivement par le rail. Le compte est débité, ou une créance est ouverte pour les fonds déplacés',
