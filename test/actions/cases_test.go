@@ -28,6 +28,7 @@ const (
 	hubWithoutLegs hubKind = "without-legs"
 	restoredHub    hubKind = "restored"
 	setBackHub     hubKind = "set-back"
+	strayMoneyHub  hubKind = "stray-money" // Its suspense account differs from the open items.
 )
 
 var table = []actionCase{
@@ -228,6 +229,12 @@ var table = []actionCase{
 	}},
 	{name: "settle-break", kind: contract.ActionSettle, rail: payingRail, prepare: func(s *scene) request {
 		return onBreak(s.breakOfRow("7.00"), "dismiss")
+	}},
+	{name: "settle-suspense", kind: contract.ActionSettle, hub: strayMoneyHub, prepare: func(s *scene) request {
+		const funding = "/api/v1/ledgers/greenbank/accounts/green-suspense/fund"
+		s.act(withReason(funding, `"amount":{"amount":"15","currency":"USD"}`, `"reference":"STRAY-1"`))
+		s.reconcile()
+		return onBreak(s.await("/api/v1/breaks?kind=suspense-difference", "no open item").field("items.0.id"), "dismiss")
 	}},
 	{name: "book-match", kind: contract.ActionBook, rail: payingRail, prepare: func(s *scene) request {
 		payment := s.payOut("COMMITTED")

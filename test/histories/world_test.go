@@ -263,9 +263,8 @@ func (w *world) flags() []string {
 		}
 		if w.isInit() {
 			tenants[tenant]["fees"] = object{"maxPercent": 25}
-			tenants[tenant]["checks"] = object{"ledgerRestarts": true}
 			tenants[tenant]["reconciliation"] = object{
-				"daily": "02:00", "timeZone": "UTC", "compareSuspense": true, "maxExplained": object{"charge": object{"USD": "50.00"}},
+				"daily": "02:00", "timeZone": "UTC", "maxExplained": object{"charge": object{"USD": "50.00"}},
 			}
 		}
 	}

@@ -268,7 +268,7 @@ func TestAPaymentInFlightIsNotABreak(t *testing.T) {
 	})
 }
 
-func TestTheDailyReconciliationRunsOnceAndOnlyWhereConfigured(t *testing.T) {
+func TestTheDailyReconciliationRunsOnceAndByDefaultNotBeforeTheFirstPayment(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		h := startReconciled(t, nil, "--hub.tenants", `[{id: greenbank, reconciliation: {daily: "00:00"}}, bluebank]`)
 		h.expectMetric(`payhub_reconciliation_overdue{tenant="greenbank"} 0`)

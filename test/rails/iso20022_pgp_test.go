@@ -51,7 +51,7 @@ func TestAnUploadedStatementIsDecrypted(t *testing.T) {
 		for _, c := range []struct {
 			file       []byte
 			rail, want string
-		}{{own, "acme", "CLEAN"}, {own, "", "CLEAN"}, {table, "acme", "CLEAN"}, {foreign, "acme", "is not its key"}} {
+		}{{own, "acme", "CLEAN"}, {own, "", "CLEAN"}, {table, "acme", "missing-in-hub"}, {foreign, "acme", "is not its key"}} {
 			name := filepath.Join(t.TempDir(), "statement")
 			if err := os.WriteFile(name, c.file, 0o600); err != nil {
 				t.Fatal(err)

@@ -23,7 +23,7 @@ import (
 const (
 	bankAccount = "NL41MOCK0000000001"
 	isoRail     = `[{id: greenbank, rails: [{id: acme, kind: iso20022, account: {name: Green, iban: %s, currency: USD}, %s,
-		pollEvery: 2s, calendar: {cutOffs: ["15:00"], weekend: [%s]}}]}, bluebank]`
+		pollEvery: 2s, calendar: {cutOffs: ["15:00"], weekend: [%s]}}], reconciliation: {maxExplained: {charge: {USD: "0.50"}}}}, bluebank]`
 )
 
 // isoBank takes files over HTTP, and serves those that a test delivers. An empty one cannot be fetched.

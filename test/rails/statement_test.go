@@ -29,7 +29,8 @@ func TestAStatementIsReadFromItsRail(t *testing.T) {
 				fmt.Fprint(w, `{"movements":[{"kind":"charge","original":"R-1","amount":{"amount":"-0.20","currency":"USD"}}]}`)
 			}
 		}))
-		const tenants = `[{id: greenbank, reconciliation: {daily: "02:00"}, rails: [{id: acme, kind: http, url: %q}]}, bluebank]`
+		const tenants = `[{id: greenbank, reconciliation: {daily: "02:00", maxExplained: {charge: {USD: "1.00"}}}, ` +
+			`rails: [{id: acme, kind: http, url: %q}]}, bluebank]`
 		h := startDev(t, "--hub.tenants", fmt.Sprintf(tenants, server.URL))
 		id := h.payOut("10")
 		h.await(id, "COMMITTED")

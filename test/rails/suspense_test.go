@@ -86,7 +86,7 @@ func TestMoneyLeavesSuspenseOnceAndWithoutAFee(t *testing.T) {
 
 func TestNoOrderPaysFromASuspenseAccount(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		h := start(t, setup{tenant: ", suspenseAccounts: {USD: waiting}, reconciliation: {compareSuspense: true}"})
+		h := start(t, setup{tenant: ", suspenseAccounts: {USD: waiting}"})
 		openCustomer(h, "greenbank", "waiting", partner)
 		arrived := h.accepted(h.report("IN-1", `"account":"typo"`, "20"))
 		h.expectAt("/api/v1/suspense", arrived)
@@ -112,7 +112,7 @@ func TestNoOrderPaysFromASuspenseAccount(t *testing.T) {
 
 func TestOnlyAnOperatorRefundsMoneyInSuspense(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		h := start(t, setup{tenant: ", suspenseAccounts: {USD: waiting}, reconciliation: {compareSuspense: true}"})
+		h := start(t, setup{tenant: ", suspenseAccounts: {USD: waiting}"})
 		openCustomer(h, "greenbank", "waiting", partner)
 		arrived := h.accepted(h.report("IN-1", `"account":"typo"`, "20"))
 		h.expectAt("/api/v1/suspense", arrived)

@@ -9,7 +9,7 @@ import (
 
 // MaxExplained has the largest amounts that the types of a statement's rows explain.
 type MaxExplained struct {
-	// Charge maps currencies to the limit for charges and fees, e.g. USD: "50.00". Once maxExplained has any limit, its others are 0.
+	// Charge maps currencies to the limit for charges and fees, e.g. USD: "50.00".
 	Charge map[string]string `koanf:"charge"`
 	// Interest is the same for interest.
 	Interest map[string]string `koanf:"interest"`

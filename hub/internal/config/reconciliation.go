@@ -6,15 +6,15 @@ import "time"
 type Reconciliation struct {
 	// TimeZone is that of its business days, such as Africa/Nairobi; the default is accountSystem.timeZone, or UTC.
 	TimeZone string `koanf:"timeZone"`
-	// Daily is the time of day, such as 02:00, at which the previous day is reconciled; empty turns the schedule off.
+	// Daily is the time of day at which the previous day is reconciled. By default it is 02:00, from the tenant's first payment on.
 	Daily string `koanf:"daily"`
 	// AccountCodes maps accounts of the day's journal, such as rail:mpesa or provider-charges:mpesa, to those of your general ledger.
 	AccountCodes map[string]string `koanf:"accountCodes"`
 	// AccountRules post some of a provider's charges and transfers, such as tax or interest, to ledger accounts of their own.
 	AccountRules []AccountRule `koanf:"accountRules"`
-	// MaxExplained bounds the rows of a statement that their type alone explains.
+	// MaxExplained bounds the rows of a statement that their type alone explains. What it does not list is a break.
 	MaxExplained MaxExplained `koanf:"maxExplained"`
-	// MaxExplainedPerDay bounds the sum of those rows for one day and rail. What it does not list has no such bound.
+	// MaxExplainedPerDay bounds the sum of those rows for one day and rail. By default maxExplained bounds the sum too.
 	MaxExplainedPerDay MaxExplained `koanf:"maxExplainedPerDay"`
 }
 

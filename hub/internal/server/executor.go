@@ -20,7 +20,7 @@ func newExecutor(h *Host, systems systemsByTenant) *executor.Executor {
 	reserved, escrow, attributes := map[string][]string{}, map[string][]string{}, map[string][]string{}
 	for _, t := range h.Hub.Tenants {
 		escrow[t.ID], attributes[t.ID] = t.EscrowAccounts, accountAttributes(t)
-		reserved[t.ID] = slices.Collect(maps.Values(comparedSuspense(t)))
+		reserved[t.ID] = slices.Collect(maps.Values(t.SuspenseAccounts))
 	}
 	e := executor.New(systems, h.Client, safeguards{host: h, barrier: restored.NewRestoreBarrier(h.Client)})
 	e.Retention, e.Log, e.Clock = h.Engine.Idempotency.Retention, h.log, h.now

@@ -16,6 +16,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/orders/inbox"
+	"github.com/payhub/payhub/hub/internal/records/restored"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/platform/periodic"
 )
@@ -36,9 +37,7 @@ func startReconciliation(h *Host, store *ops.Store, box *inbox.Inbox) (*reconcil
 	for _, t := range n.Hub.Tenants {
 		// Only nodes with the role connectors open payhub's own ledgers.
 		if store == nil || cmp.Or(t.AccountSystem.Kind, "ledger") == "ledger" && h.ledgers[t.ID] == nil {
-			if t.Reconciliation.Daily != "" {
-				n.log.Warn("this node does not run the daily reconciliation: it needs an operations store and, for a ledger, the role connectors", "tenant", t.ID)
-			}
+			n.log.Info("this node does not reconcile: that needs an operations store and, for a ledger, the role connectors", "tenant", t.ID)
 			continue
 		}
 		zone, err := time.LoadLocation(cmp.Or(t.Reconciliation.TimeZone, t.AccountSystem.TimeZone))
@@ -49,7 +48,7 @@ func startReconciliation(h *Host, store *ops.Store, box *inbox.Inbox) (*reconcil
 		system, _ := systems(t.ID)
 		tenants[t.ID] = reconcile.Tenant{
 			System: system, Zone: zone, Daily: t.Reconciliation.Daily, Statements: statementRails(h, t.ID),
-			AccountCodes: t.Reconciliation.AccountCodes, MaxExplained: t.Reconciliation.MaxExplained.ByKind(), SuspenseAccounts: comparedSuspense(t),
+			AccountCodes: t.Reconciliation.AccountCodes, MaxExplained: t.Reconciliation.MaxExplained.ByKind(), SuspenseAccounts: t.SuspenseAccounts,
 			FurtherSystems: furtherOf(t, further), MaxExplainedPerDay: t.Reconciliation.MaxExplainedPerDay.ByKind(),
 			Decrypters: decrypters(h, t.ID), Habits: railHabits(h, t.ID, zone), AccountRules: accountRules(t),
 		}
@@ -68,6 +67,10 @@ func startReconciliation(h *Host, store *ops.Store, box *inbox.Inbox) (*reconcil
 		DismissalsNeedApproval: slices.Contains(n.Operations.FourEyes, string(contract.ActionSettle)),
 		UploadsNeedApproval:    slices.Contains(n.Operations.FourEyes, string(contract.ActionAcceptStatement)),
 		Partitions:             partitionCount(client),
+		AwaitsRecovery: func(ctx context.Context) (bool, error) {
+			last, err := restored.Last(ctx, client)
+			return last.AwaitsRecovery, err
+		},
 	})
 	n.background(r.Serve)
 	n.startJob(periodic.ReconciliationSchedule, func(ctx context.Context, _ time.Time) error { return r.Schedule(ctx) })
@@ -81,10 +84,6 @@ func partitionCount(client *sdk.Client) func(context.Context) (int, error) {
 		topology, err := client.Gateway().Topology(ctx, &gatewaypb.TopologyRequest{})
 		return int(topology.GetPartitionsCount()), err
 	}
-}
-
-func comparedSuspense(t config.Tenant) map[string]string {
-	return t.SuspenseAccounts
 }
 
 func statementRails(h *Host, tenant string) map[string]reconcile.StatementRail {

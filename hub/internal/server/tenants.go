@@ -128,7 +128,7 @@ func feesOf(f config.Fees) tenant.Fees {
 }
 
 func checksOf(t config.Tenant) tenant.Checks {
-	checks := tenant.Checks{ReservedSuspense: comparedSuspense(t)}
+	checks := tenant.Checks{ReservedSuspense: t.SuspenseAccounts}
 	for _, band := range t.Checks.ExchangeRates {
 		checks.ExchangeRates = append(checks.ExchangeRates, money.RateBand(band))
 	}

@@ -71,6 +71,9 @@ type finding struct {
 
 // verdict is the result of comparing one group.
 type verdict struct {
+	// hasReportedCharges exempts the charges on the statements from the limits.
+	hasReportedCharges bool
+
 	findings                      []finding
 	entries                       []entry
 	rows                          []accountedRow

@@ -83,6 +83,7 @@ func (r *rules) judgeStatements(g *group, v *verdict) {
 	r.reportDiscrepancies(g, v)
 	r.reportGaps(g, v)
 	p := r.principal(g)
+	v.hasReportedCharges = p.hasReportedCharges(g.lines)
 	own, surplus := r.splitSurplus(r.unbookedRows(g, p, v), p)
 	own = r.reportQuotedCredits(g, p, own, v)
 	r.judgeRows(g, p, sortRows(own, p), v)
@@ -131,7 +132,7 @@ func (r *rules) judgeRows(g *group, p *payment, s rowSet, v *verdict) {
 	account(slices.Concat(s.reversed, s.orphans), unlessOpen(rowReversal))
 	account(s.unsettled, unlessOpen(rowUnsettled))
 	for _, l := range s.own {
-		if r.limits.explain(l.Kind, l.size()) {
+		if l.Kind == statement.Charge && v.hasReportedCharges || r.limits.explain(l.Kind, l.size()) {
 			account([]line{l}, rowFate(l.Kind))
 			continue
 		}

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/payhub/payhub/hub/internal/books/statement"
 	"github.com/payhub/payhub/internal/ops"
 )
 
@@ -99,4 +100,44 @@ func TestTheDaysChargesAreBoundedInSum(t *testing.T) {
 			"2000-01-01,FT26AAA001,10.50,4\n2000-01-01,FT26AAA002,234,4\n2000-01-01,4417002931,40,4\n")
 		expect(t, fmt.Sprint(open(m)), "[wrong-total 12.00]")
 	})
+}
+
+func TestATypeExplainsNothingWithoutAStatedLimit(t *testing.T) {
+	const charges = typedColumns + "2000-01-01,C1,Commission,4,\n2000-01-01,C2,Commission,4,\n"
+	for name, c := range map[string]struct {
+		limits     typeLimits
+		file, want string
+	}{
+		"a charge":        {nil, charges, `maxExplained: {charge: {USD: "4.00"}}`},
+		"interest":        {nil, typedColumns + "2000-01-01,I1,Interest,,9\n", `maxExplained: {interest: {USD: "9.00"}}`},
+		"a fee":           {nil, "Date,Reference,Debit,Fee\n2000-01-01,X1,10,2\n", `maxExplained: {charge: {USD: "2.00"}}`},
+		"many small rows": {typeLimits{"charge": {"USD": "5.00"}}, charges, `maxExplainedPerDay: {charge: {USD: "8.00"}}`},
+	} {
+		withBank(t, name, false, func(t *testing.T, m *month) {
+			green := m.service.Tenants["green"]
+			green.MaxExplained = c.limits
+			m.service.Tenants["green"] = green
+			m.send("file", 1, ofBank, c.file)
+			var details string
+			for _, open := range m.openBreaks() {
+				details += open.Break.Detail + "\n"
+			}
+			if !strings.Contains(details, c.want) {
+				t.Errorf("the breaks are %q, want the line %s", details, c.want)
+			}
+		})
+	}
+}
+
+func TestOnlyWhatARailHasReportedWithAPaymentNeedsNoLimit(t *testing.T) {
+	p := &payment{movement: movement{Moves: []move{{"rail:bank", ops.CategoryCharges, amount{-25, "USD"}}}}}
+	charge := line{Row: statement.Row{Kind: statement.Charge, Amount: usd(-25)}}
+	withFee := func(cents int64) line {
+		return line{Row: statement.Row{Kind: statement.Payment, Amount: usd(-10_00), Fee: cents}}
+	}
+	var got []bool
+	for _, rows := range [][]line{{withFee(0), charge}, {withFee(25)}, {withFee(26)}, {withFee(25), charge}, {charge, charge}} {
+		got = append(got, p.hasReportedCharges(rows))
+	}
+	expect(t, fmt.Sprint(got), "[true true false false false]")
 }

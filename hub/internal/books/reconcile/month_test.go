@@ -35,13 +35,18 @@ type month struct {
 	want []string
 }
 
+// highLimits let a type explain any row of a test that is not about limits.
+var highLimits = typeLimits{"charge": highAmounts, "interest": highAmounts, "sweep": highAmounts}
+
+var highAmounts = map[string]string{"USD": "100000000", "EUR": "100000000", "KES": "100000000"}
+
 func newMonth(t *testing.T) *month {
 	b := &business{
 		cluster: newCluster(t), t: t, books: map[string]*world{"green": {}, "blue": {unlisted: true, statements: true}},
 		rails: map[string]*provider{"mpesa": {balance: 1_000_000_00}, "bank": {balance: 2_000_000_00}},
 	}
 	m := &month{business: b, random: rand.New(rand.NewPCG(testkit.Seed(t), 0))}
-	m.service = b.node(t, Tenant{System: b.books["green"], Zone: time.UTC})
+	m.service = b.node(t, Tenant{System: b.books["green"], Zone: time.UTC, MaxExplained: highLimits})
 	m.service.Rails = map[string][]string{"green": {"bank"}}
 	m.service.Tenants["blue"] = Tenant{System: b.books["blue"], Zone: time.UTC}
 	return m

@@ -30,20 +30,20 @@ func offersStatement(ctx context.Context, on StatementRail) (bool, error) {
 	return can.Statement, err
 }
 
-// scheduleRails queues the daily runs of the rails that offer a statement.
-func (s *Service) scheduleRails(ctx context.Context, tenant string) error {
+// railsWithStatements returns the rails that offer a statement. An error about one rail leaves the others in the list.
+func (s *Service) railsWithStatements(ctx context.Context, tenant string) (ids []string, _ error) {
 	var errs []error
 	rails := s.Tenants[tenant].Statements
 	for _, id := range slices.Sorted(maps.Keys(rails)) {
 		offers, err := offersStatement(ctx, rails[id])
 		if offers && err == nil {
-			err = s.scheduleRuns(ctx, tenant, id)
+			ids = append(ids, id)
 		}
 		if err != nil {
 			errs = append(errs, fmt.Errorf("the rail %s of %s: %w", id, tenant, err))
 		}
 	}
-	return errors.Join(errs...)
+	return ids, errors.Join(errs...)
 }
 
 // readStatement visits the rows of the run's file, or else those of its rail.

@@ -67,6 +67,7 @@ func TestSignedLegsAreMatchedAndEveryRowIsAccountedFor(t *testing.T) {
 		scheme + "blue,green,out,10,COMMITTED\npink,green,in,10,INVALID\n": "in different-state, out different-direction, 0 matched",
 	} {
 		w := traded()
+		w.limits = typeLimits{"charge": {"USD": "5.00"}, "interest": highAmounts, "sweep": highAmounts}
 		result := w.run(t, content).result
 		s := result.Statement
 		got, accounted := append(w.found, fmt.Sprint(s.Matched, " matched")), s.Matched+s.Carried+s.Reported

@@ -116,6 +116,8 @@ func (w *world) AllNamed(ctx context.Context, name string) (all []*model.Payment
 // noHistory is the history before the first run.
 type noHistory struct{ history }
 
+func (noHistory) EachInSuspense(context.Context, string, func(ops.Suspense)) error { return nil }
+
 func (noHistory) Bookings(context.Context, string) ([]ops.Booking, error) { return nil, nil }
 
 func (noHistory) TimedHolds(context.Context) (map[int64]bool, error) { return nil, nil }
@@ -202,11 +204,15 @@ func (w *world) run(t *testing.T, statement string) *run {
 func (w *world) try(t *testing.T, statement string) (*run, error) {
 	day, _ := dayOf("2026-05-31", nairobi)
 	w.found = nil
+	if w.limits == nil {
+		w.limits = highLimits
+	}
 	r := &run{
 		rules: rules{tenant: "green", rails: []string{"acme", "mtn"}, date: "2026-05-31", day: day, began: at("720h"), limits: w.limits},
 		id:    "run", recorder: w, payments: w, history: noHistory{},
 		system: w, catchUp: func(context.Context) error { return nil },
 	}
+	r.dayLimits = highLimits
 	if statement != "" {
 		r.options = &ops.StatementOptions{Currency: "USD", Rail: w.rail}
 	}

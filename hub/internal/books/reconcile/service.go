@@ -10,6 +10,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams"
@@ -27,7 +28,7 @@ type Tenant struct {
 	FurtherSystems map[string]ams.System
 	// Zone is the time zone of its days.
 	Zone *time.Location
-	// Daily is the time of day, such as 02:00, at which the previous day is reconciled. Empty turns the schedule off.
+	// Daily is the time of day, such as 02:00, at which the previous day is reconciled. Empty is defaultDaily.
 	Daily string
 	// Statements has the rails that may offer a statement, by their ids.
 	Statements map[string]StatementRail
@@ -39,9 +40,9 @@ type Tenant struct {
 	AccountCodes map[string]string
 	// AccountRules choose other accounts for some charges and transfers.
 	AccountRules ops.AccountRules
-	// MaxExplained has the largest amount that a row's type explains, by charge, interest or sweep, and by currency. Empty is no limit.
+	// MaxExplained has the largest amount that a row's type explains, by charge, interest or sweep, and by currency. Any other is 0.
 	MaxExplained map[string]map[string]string
-	// MaxExplainedPerDay bounds the sum of those amounts for one day and rail. What it does not list has no such limit.
+	// MaxExplainedPerDay bounds the sum of those amounts for one day and rail. For what it does not list, MaxExplained does.
 	MaxExplainedPerDay map[string]map[string]string
 	// SuspenseAccounts are those that are compared with their open items, by currency.
 	SuspenseAccounts map[string]string
@@ -53,7 +54,7 @@ type Engine interface {
 	LookupInstance(ctx context.Context, processInstanceKey int64) (sdk.InstanceView, error)
 }
 
-// Options configure a Service. All but Rails, Retention, Decide and the two about approvals are required.
+// Options configure a Service. All but Rails, Retention, Decide, AwaitsRecovery and the two about approvals are required.
 type Options struct {
 	Tenants map[string]Tenant
 	// Rails has the ids of each tenant's rails.
@@ -66,6 +67,8 @@ type Options struct {
 	Receive func(context.Context, contract.Inbound) (contract.Receipt, error)
 	// Decide takes a message out of it again.
 	Decide func(ctx context.Context, key string, d contract.InboxDecision) (got string, settled bool, err error)
+	// AwaitsRecovery reports whether the hub was restored and lacks its latest payments, whose postings would all be breaks.
+	AwaitsRecovery func(context.Context) (bool, error)
 	// DismissalsNeedApproval keeps one operator from removing a statement that has open breaks.
 	DismissalsNeedApproval bool
 	// UploadsNeedApproval holds a statement that one operator has uploaded or described until a second user has accepted it.
@@ -89,6 +92,8 @@ type Service struct {
 	store *ops.Store
 	runs  ops.Reconciliations
 	wake  chan struct{}
+	// scheduled has, by tenant, the due day for which Schedule has nothing left to do.
+	scheduled sync.Map
 }
 
 // New returns a service. It executes nothing until Serve is called.

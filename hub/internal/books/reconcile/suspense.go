@@ -21,6 +21,8 @@ type suspenseBalance struct {
 	// Moving is what payments in flight may have added or taken. Unread reports that the account system gave no balance.
 	Moving int64
 	Unread bool
+	// isFormer reports that the settings no longer name the account. It may have other money, but must still have that of its items.
+	isFormer bool
 }
 
 // isUncertain reports whether the run cannot tell if the account agrees.
@@ -29,13 +31,15 @@ func (b *suspenseBalance) isUncertain() bool {
 	return b.Unread || b.Moving > 0 && difference <= b.Moving
 }
 
-// suspenseAccounts are the balances of a run, by currency.
-type suspenseAccounts map[money.Currency]*suspenseBalance
+// suspenseAccounts are the balances of a run.
+type suspenseAccounts []*suspenseBalance
 
-// find returns nil unless an account is the one for a currency.
+// find returns nil unless an account is compared in a currency.
 func (all suspenseAccounts) find(account string, currency money.Currency) *suspenseBalance {
-	if b := all[currency]; b != nil && b.Account == account {
-		return b
+	for _, b := range all {
+		if b.Account == account && b.Open.Currency == currency {
+			return b
+		}
 	}
 	return nil
 }
@@ -43,11 +47,8 @@ func (all suspenseAccounts) find(account string, currency money.Currency) *suspe
 // loadSuspense compares the suspense accounts as they are now. It reads the books, then the open items, and last the payments in
 // flight, so that these include every payment that has changed between the first two.
 func (r *run) loadSuspense(ctx context.Context) error {
-	if len(r.suspense) == 0 {
-		return nil
-	}
 	all, err := r.readSuspenseBalances(ctx)
-	if err != nil {
+	if err != nil || len(all) == 0 {
 		return err
 	}
 	if err := r.catchUp(ctx); err != nil {
@@ -64,8 +65,12 @@ func (r *run) loadSuspense(ctx context.Context) error {
 	if err := r.addMovingSuspense(ctx, all); err != nil {
 		return err
 	}
-	for _, currency := range slices.Sorted(maps.Keys(all)) {
-		b := all[currency]
+	for _, b := range all {
+		currency := b.Open.Currency
+		key, id := "suspense account for "+string(currency), ""
+		if b.isFormer {
+			key, id, b.Books.Minor = "former "+key, b.Account, min(b.Books.Minor, b.Open.Minor)
+		}
 		switch {
 		case b.Unread, b.Books == b.Open:
 		case b.isUncertain():
@@ -73,25 +78,35 @@ func (r *run) loadSuspense(ctx context.Context) error {
 		default: // The day's close keeps this, even if the break is dismissed.
 			r.warn(fmt.Sprintf("the suspense account has %s, and its open items have %s", b.Books.money(), b.Open.money()))
 		}
-		r.scratch.add("suspense account for "+string(currency), suspenseItem, "", true, b)
+		r.scratch.add(key, suspenseItem, id, true, b)
 	}
 	return r.scratch.err
 }
 
 func (r *run) readSuspenseBalances(ctx context.Context) (suspenseAccounts, error) {
-	all := suspenseAccounts{}
+	var all suspenseAccounts
 	for _, code := range slices.Sorted(maps.Keys(r.suspense)) {
-		currency := money.Currency(code)
-		read := r.system.Balance(ctx, ams.Account(r.suspense[code]))
+		all = append(all, &suspenseBalance{Account: r.suspense[code], Open: amount{0, money.Currency(code)}})
+	}
+	err := r.history.EachInSuspense(ctx, r.tenant, func(s ops.Suspense) {
+		if all.find(s.Account, s.Remaining.Currency) == nil {
+			all = append(all, &suspenseBalance{Account: s.Account, Open: amount{0, s.Remaining.Currency}, isFormer: true})
+		}
+	})
+	if err != nil {
+		return nil, err
+	}
+	for _, b := range all {
+		currency := b.Open.Currency
+		read := r.system.Balance(ctx, ams.Account(b.Account))
 		balance, ok := read.Value()
 		if _, rejected := read.Rejection(); !ok && !rejected {
 			return nil, fmt.Errorf("read the balance of the suspense account for %s: %w", currency, read.Err())
 		}
-		b := &suspenseBalance{Account: r.suspense[code], Books: amount(balance.Ledger), Open: amount{0, currency}}
+		b.Books = amount(balance.Ledger)
 		if b.Unread = b.Books.Currency != currency; b.Unread {
 			r.warn(fmt.Sprintf("the suspense account for %s was not compared: the account system gives no balance of it in that currency", currency))
 		}
-		all[currency] = b
 	}
 	return all, nil
 }
@@ -128,7 +143,8 @@ func judgeSuspense(g *group, v *verdict) {
 		if difference.Minor == 0 {
 			continue
 		}
-		detail := fmt.Sprintf("the suspense account has %s that no open item accounts for", difference.money())
+		detail := fmt.Sprintf("the suspense account has %s that no open item accounts for", difference.money()) +
+			". If it has other uses, name another in suspenseAccounts"
 		if difference.Minor < 0 {
 			detail = fmt.Sprintf("the suspense account lacks %s of its open items", difference.abs().money())
 		}

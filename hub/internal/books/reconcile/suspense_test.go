@@ -52,12 +52,21 @@ func TestASuspenseAccountIsComparedWithItsOpenItems(t *testing.T) {
 		// This assignment does not record that it is one, so no open item has the money of its refund.
 		m.settle(m.begin(assigned, m.leg("payer", "green/a", -15_00), m.leg("payee", "green/suspense", 15_00)))
 		const warning = "the suspense account has 20.00 USD, and its open items have 5.00 USD"
-		expect(t, fmt.Sprint(found()), "["+warning+" the suspense account has 15.00 USD that no open item accounts for]")
+		expect(t, fmt.Sprint(found()), "["+warning+" the suspense account has 15.00 USD that no open item accounts for. "+
+			"If it has other uses, name another in suspenseAccounts]")
 		m.decide(m.openBreaks()[0], nil)
 		expect(t, fmt.Sprint(found()), "["+warning+"]")
+		expect(t, fmt.Sprint(m.reconcile("green", january(5), nil, "").Breaks), "0")
 		m.books["green"].post("", "suspense", -16_00, "0s")
 		expect(t, found()[1], "the suspense account lacks 1.00 USD of its open items")
 		m.books["green"].post("", "suspense", 1_00, "0s")
 		expect(t, fmt.Sprint(found()), "[]")
+
+		// An account that the settings no longer name may have other money, but not less than its items.
+		tenant.SuspenseAccounts["USD"] = "another"
+		m.books["green"].post("", "suspense", 100_00, "0s")
+		expect(t, fmt.Sprint(found()), "[]")
+		m.books["green"].post("", "suspense", -102_00, "0s")
+		expect(t, found()[1], "the suspense account lacks 2.00 USD of its open items")
 	})
 }

@@ -40,7 +40,9 @@ func (r *run) compare(ctx context.Context) error {
 			t.unmatched.add(&r.rules, g, &v)
 		}
 		for _, row := range v.rows {
-			r.addTyped(t.typed, row)
+			if !v.hasReportedCharges {
+				r.addTyped(t.typed, row)
+			}
 			if row.Listed > 0 && row.Member == "" {
 				t.countRow(&r.current.Summary, row)
 			}
@@ -115,6 +117,8 @@ func (r *rules) reports(f finding, known *ops.BreakCase) bool {
 		return true
 	case known.Date != r.date:
 		return false
+	case f.Kind == ops.BreakSuspense: // An approver has accepted a closed one as the account's other money.
+		return known.State == ops.BreakOpen
 	case f.Source == sourceBooks, known.Break.Item == nil && f.Item != nil: // the latter is of data format 3, and now gets its row
 		return true
 	}

@@ -85,7 +85,6 @@ func TestEachFaultGivesOneFindingWithAFix(t *testing.T) {
 		`error ledger: The database of the ledger of "a" confirms`:   func(f *Facts) { f.Ledgers[0].Fsync = "off" },
 		`error ledger: The database of the ledger of "a" replicates`: func(f *Facts) { f.Ledgers[0].SynchronousStandby = "" },
 		`warning default-payee: The tenant "a" pays "b"`:             func(f *Facts) { f.Config.Hub.Tenants[0].DefaultPayee = "" },
-		`warning reconciliation: The tenant "a" is not`:              func(f *Facts) { f.Config.Hub.Tenants[0].Reconciliation.Daily = "" },
 		`warning reconciliation: The tenant "a" was last`:            func(f *Facts) { f.Reconciliations[0].Last = now.AddDate(0, 0, -3) },
 		"warning reconciliation: The last":                           func(f *Facts) { f.Reconciliations[0].Failure = "down" },
 		"error reconciliation":                                       func(f *Facts) { f.Reconciliations[0].OpenBreaks = 2 },

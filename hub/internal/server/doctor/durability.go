@@ -148,10 +148,6 @@ func (e *examination) tenants() {
 			e.find("default-payee", Warning, "Remove the tenant's defaultPayee.",
 				"The tenant %q is its own default payee, so a payment that names no DFSP never reaches its Mojaloop scheme.", t.ID)
 		}
-		if t.Reconciliation.Daily == "" {
-			e.find("reconciliation", Warning, `Set the tenant's reconciliation.daily, for example to "02:00".`,
-				"The tenant %q is not reconciled daily.", t.ID)
-		}
 	}
 	if e.Config.Clustered() && len(e.Config.Hub.Peers) > 0 && e.Config.Hub.Key == "" {
 		e.find("hub-key", Warning, "Give all nodes the same file in hub.key.", "Each node signs messages to peer hubs with a key of its own.")

@@ -121,6 +121,9 @@ func (k *Kinds) planBreaks(ctx context.Context, r Settlement) (action.Plan, erro
 				"%s does not fit break %s, which is %s and of the kind %s: the actions that fit are %s",
 				r.How, c.ID, c.State, c.Break.Kind, fittingActions(c))
 		}
+		if c.Break.Kind == ops.BreakSuspense { // Its dismissal makes the day CLEAN, although money may be missing.
+			plan.Approval = true
+		}
 		target := contract.ActionTarget{Break: c.ID, Message: c.Break.InboxKey, Instance: c.Break.InstanceKey}
 		if !movesMoney { // Money moves for the tenant whose flow ran the payment, which its entry in the exception queue names.
 			target.Tenant = c.Tenant
