@@ -54,13 +54,17 @@ func incomingTerms(tenant string, quote fspiop.QuotesPost, transfer fspiop.Trans
 	if err != nil || payer == nil || payee == nil {
 		return payment.Terms{}, false
 	}
-	return payment.Terms{
+	terms := payment.Terms{
 		TransactionID: transfer.TransferID, PayeeTenant: tenant, PayerRail: railID, Payer: *payer, Payee: *payee, Amount: wire(amount),
 		Instruction: payment.Instruction{
 			From: profileOf(quote.Payer), To: profileOf(quote.Payee),
 			Description: quote.Note, Purpose: quote.TransactionType.Scenario, Attributes: attributesOf(quote.ExtensionList),
 		},
-	}, true
+	}
+	if kind := quote.TransactionType; kind.Scenario == "REFUND" && kind.RefundInfo != nil {
+		terms.Evidence.RefundedTransfer = kind.RefundInfo.OriginalTransactionID
+	}
+	return terms, true
 }
 
 func profileOf(party fspiop.Party) payment.Profile {

@@ -135,9 +135,6 @@ func (s *railServer) startOffer(ctx context.Context, o offer, hash []byte) (crea
 	}
 	o.Commit, terms.QuotedFee = s.NeverReserve, cmp.Or(quote.Tariff, "0")
 	terms.Promised, _ = money.Parse(cmp.Or(quote.Promised, terms.Amount.Value), terms.Amount.Currency) // "0" promises nothing
-	if kind := quote.TransactionType; kind.Scenario == "REFUND" && kind.RefundInfo != nil {
-		terms.Evidence.RefundedTransfer = kind.RefundInfo.OriginalTransactionID
-	}
 	if terms.Details, err = json.Marshal(o); err != nil {
 		return false, err
 	}

@@ -3,7 +3,6 @@ flow: cashback
 tenants:
   greenbank:
     flows: {payment-transfer: cashback}
-    partialRefunds: true
     accountAttributes: [partner]
     grants:
       - name: cashback

@@ -1,6 +1,10 @@
 package contract
 
-import "encoding/json"
+import (
+	"encoding/json"
+
+	"github.com/payhub/payhub/flows/contract/money"
+)
 
 // The process ids of the flows that run hooks.
 const (
@@ -55,9 +59,9 @@ type Hooks struct {
 
 // RoleHooks are the bindings for the payments in which a tenant has one role.
 type RoleHooks struct {
-	Screening    Binding `json:"screening"`
-	Fees         Binding `json:"fees"`
-	Notification Binding `json:"notification"`
+	Screening    Binding     `json:"screening"`
+	Fees         FeesBinding `json:"fees"`
+	Notification Binding     `json:"notification"`
 	// FeeAccount is the account that fees are credited to, in the tenant's account system.
 	FeeAccount string `json:"feeAccount"`
 }
@@ -66,6 +70,14 @@ type RoleHooks struct {
 type Binding struct {
 	Process  string `json:"process,omitempty"`
 	Decision string `json:"decision,omitempty"`
+}
+
+// FeesBinding is the [Binding] of a fees hook.
+type FeesBinding struct {
+	Process  string `json:"process,omitempty"`
+	Decision string `json:"decision,omitempty"`
+	// Refunds lets the hook charge a refund too.
+	Refunds bool `json:"refunds,omitempty"`
 }
 
 // HookCall is one hook that a payment has to pass.
@@ -84,8 +96,10 @@ type HookCall struct {
 	Strict bool `json:"strict,omitempty"`
 	// StrictProcess makes a hook's process as strict as a decision. Such a payment may lack this too.
 	StrictProcess bool `json:"strictProcess,omitempty"`
-	// QuotedFee replaces the fee that the hook returns, because a quote has promised it.
+	// QuotedFee replaces the fee that the hook returns, because a quote has promised it. It is "0" for a refund that is free.
 	QuotedFee string `json:"quotedFee,omitempty"`
+	// MaxFee is the tenant's bound. Only a payment of an earlier release may lack it.
+	MaxFee money.FeeBound `json:"maxFee,omitzero"`
 }
 
 // HookRequest is the input of JobHooksRun.

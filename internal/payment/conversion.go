@@ -61,7 +61,7 @@ func applyCost(p *Payment, cost money.Amount) *Rejection {
 // maxFees returns the bound of the fees; the zero value if there is none.
 func maxFees(p *Payment) money.Amount {
 	bound := p.Terms.MaxFees
-	cost, percent := p.Leg(PayeeLeg).Amount.Minor, int64(p.Terms.Conversion.MaxFeePercent)
-	bound.Minor = max(bound.Minor, cost/100*percent+(cost%100*percent+99)/100) // rounds up, and cannot overflow
+	share := money.FeeBound{Percent: p.Terms.Conversion.MaxFeePercent}.Of(p.Leg(PayeeLeg).Amount)
+	bound.Minor = max(bound.Minor, share.Minor)
 	return bound
 }

@@ -82,7 +82,7 @@ func checkRate(t Terms, sold, bought money.Amount) error {
 	return nil
 }
 
-// checkFees holds the owner's bound. The payee's tariff is that of another institution, and does not count.
+// checkFees holds the owner's bound. The tariff of another institution does not count, because its hook has held that one's bound.
 func checkFees(p *Payment) error {
 	bound := maxFees(p)
 	if !p.Terms.Ruleset().StrictEdits || bound.Currency == "" {
@@ -100,9 +100,16 @@ func checkFees(p *Payment) error {
 		}
 	}
 	if total.Minor > bound.Minor {
-		return fmt.Errorf("the fees would be %s, and the tenant's fees.maxPercent and fees.maxFlat allow %s", total, bound)
+		return feesError{total: total, bound: bound}
 	}
 	return nil
+}
+
+// feesError means that the fees exceed their bound. Its text may be in the status of a stored payment.
+type feesError struct{ total, bound money.Amount }
+
+func (e feesError) Error() string {
+	return fmt.Sprintf("the fees would be %s, and the tenant's fees.maxPercent and fees.maxFlat allow %s", e.total, e.bound)
 }
 
 // beforeExchange returns a fee in the payer's currency, at the rate of the payment's exchange.

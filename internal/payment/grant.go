@@ -94,7 +94,7 @@ func whyEarnsNothing(p *Payment) string {
 	switch t := p.Terms; {
 	case !t.Ruleset().Grants:
 		return "the payment was accepted before data format 8"
-	case t.RefundOf != "", t.ReturnOf != "", t.Evidence.RefundedTransfer != "":
+	case t.IsRefund(), t.ReturnOf != "":
 		return "the payment gives back or moves the money of another one"
 	case t.Start != nil:
 		return "a flow has started the payment"

@@ -108,7 +108,7 @@ func Refundable(p *Payment) *Rejection {
 		return refundRejection(contract.CodeNotReversible, "the payment is a return: make a new payout instead")
 	}
 	// Money in suspense can be assigned, whatever has put it there.
-	if p.Terms.Kind == KindCorrection && !LeavesInParts(p) || p.Terms.Kind == KindRecovery {
+	if p.Terms.Kind == KindCorrection && p.Leg(PayeeLeg).Role != RoleSuspense || p.Terms.Kind == KindRecovery {
 		return refundRejection(contract.CodeNotReversible, "the payment is a %s: an operator can undo it by a correction", p.Terms.Kind)
 	}
 	if r := p.Terms.Refund; r != nil && r.ToSuspense {

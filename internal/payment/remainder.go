@@ -90,13 +90,6 @@ func HasSurplusPayout(p *Payment) bool {
 	return standing > 1
 }
 
-// LeavesInParts reports whether a payment may have several refunds whatever its tenant's settings. Money in suspense must stay payable,
-// and it must be possible to undo all of a wrong assignment.
-func LeavesInParts(p *Payment) bool {
-	payee := p.Leg(PayeeLeg)
-	return payee != nil && payee.Role == RoleSuspense || p.Terms.Kind == KindAssignment
-}
-
 // note applies an entry of a client.
 func (r *Remainder) note(e Entry) {
 	if e.Name != EntryDrawReserved && e.Name != EntryDrawFreed {

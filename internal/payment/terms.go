@@ -58,7 +58,7 @@ type Settings struct {
 	QuotedFee string `json:"quotedFee,omitempty"`
 	// Promised is what the payee gets after all fees according to that quote; the zero value if the quote omits it.
 	Promised money.Amount `json:"promised,omitzero"`
-	// MaxFees bounds the sum of the fees; the zero value is no bound.
+	// MaxFees bounds the sum of the fees; only a payment of an earlier release may have no bound.
 	MaxFees money.Amount `json:"maxFees,omitzero"`
 	// Conversion is set if the payer's account has another currency than the amount.
 	Conversion Conversion `json:"conversion,omitzero"`
@@ -103,6 +103,9 @@ const DefaultTimeout = 30 * time.Second
 
 // Owner is the tenant under which the payment is kept.
 func (t Terms) Owner() string { return cmp.Or(t.Tenant, t.PayeeTenant) }
+
+// IsRefund reports whether the payment gives back the money of another one, at this hub or by a scheme's REFUND transfer.
+func (t Terms) IsRefund() bool { return t.RefundOf != "" || t.Evidence.RefundedTransfer != "" }
 
 // Timeout is how long a lookup or an operation may take.
 func (t Terms) Timeout() time.Duration {

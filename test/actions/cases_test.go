@@ -269,7 +269,7 @@ var table = []actionCase{
 
 	// The whole hub.
 	{name: "apply-settings", kind: contract.ActionApplySettings, hub: idleHub, prepare: func(*scene) request {
-		return withReason("/api/v1/settings", `"document":"hub.tenants: [{id: greenbank, partialRefunds: true}, bluebank]"`)
+		return withReason("/api/v1/settings", `"document":"hub.tenants: [{id: greenbank, country: KE}, bluebank]"`)
 	}},
 	{name: "recover", kind: contract.ActionRecover, hub: restoredHub, prepare: func(s *scene) request {
 		s.backUp()

@@ -42,7 +42,7 @@ const rails = `[{id: slow, kind: http, url: "http://127.0.0.1:${slowRail.address
 const options = new URL(import.meta.url).searchParams;
 // redbank pays by stuck.bpmn, whose worker is this test, and goldbank by a flow without legs; a refund needs a second person.
 const tenants = `[{id: greenbank, rails: ${options.get('rails') ?? '[]'}}, `
-  + `{id: bluebank, partialRefunds: true, rails: ${rails}}, `
+  + `{id: bluebank, rails: ${rails}}, `
   + '{id: redbank, flows: {payment-transfer: stuck-transfer}, defaultPayee: bluebank, reconciliation: {maxExplained: {charge: {USD: "50.00"}}}}, '
   + `{id: kenbank, country: KE, rails: [{id: wallets, kind: http, url: "http://127.0.0.1:${wallets.address().port}"}]}, `
   + '{id: goldbank, flows: {payment-transfer: local-transfer}}]';

@@ -51,7 +51,7 @@ var sharded = []string{"./test/payments", "./test/rails"}
 // a rail, batches, refunds and the operations store.
 var raceScenarios = map[string][]string{
 	"./test/payments": {
-		"TestAHundredAtOnce", "TestOneOfConcurrentRefundsOfLegsIsAccepted", "TestTheCallerOfABatchIsCalledBack", "TestTheOperationsListsAgree",
+		"TestAHundredAtOnce", "TestConcurrentRefundsOfLegsUnderOneKeyPayOnce", "TestTheCallerOfABatchIsCalledBack", "TestTheOperationsListsAgree",
 	},
 	"./test/rails": {"TestPendingPayoutEndsAtItsCallback", "TestIncomingPaymentIsCreditedOnce"},
 }

@@ -76,18 +76,14 @@ targetNamespace="histories"><process id="own-%s" isExecutable="true"><startEvent
 func (w *world) addCharges(tenant object) {
 	hooks, flows := object{"payer": object{"fees": object{"decision": "tariff"}, "feeAccount": feeAccount}}, object{}
 	if w.hasPayeeFee() {
-		hooks["payee"] = object{"fees": object{"decision": "commission"}}
-		fees, _ := tenant["fees"].(object)
+		hooks["payee"] = object{"fees": object{"decision": "commission", "refunds": true}}
 		tenant["fees"] = object{"accounts": object{"USD": feeAccount}}
-		maps.Copy(tenant["fees"].(object), fees)
 	}
 	for purpose := range w.ownFlows() {
 		flows[purpose] = "own-" + purpose
 	}
 	if w.hasExchange() {
-		checks, _ := tenant["checks"].(object)
 		tenant["checks"] = object{"exchangeRates": []object{{"from": "USD", "to": "EUR", "min": "1", "max": "3"}}}
-		maps.Copy(tenant["checks"].(object), checks)
 	}
 	tenant["hooks"], tenant["flows"] = hooks, flows
 }

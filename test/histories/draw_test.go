@@ -75,7 +75,7 @@ func (g *generator) favourGrants(settings step) {
 func (g *generator) settings() step {
 	return step{
 		verb: "hub", subject: choose(g.roll, []string{"defaults", "init"}),
-		options: withScheme(g.options("refunds=|partial rows=|opaque reports=||undated payouts=||submitted systems=||several " +
+		options: withScheme(g.options("rows=|opaque reports=||undated payouts=||submitted systems=||several " +
 			"charges=|||fee|split|fee,split exchange=|||euros rails=|||two partitions=|||||||added " +
 			"scheme=|||||mojaloop starts=||on lender=|||fineract operator=||errs books=|||differ waits=||||||after|before" + bankOption)),
 	}

@@ -27,7 +27,7 @@ func TestPlantedBugsTripTheChecksOfGrants(t *testing.T) {
 		w.earlierDebts = w.receivables
 	}
 	testFaults(t, `
-		hub defaults grants=on refunds=partial
+		hub defaults grants=on
 		pay p1 from=ann to=shop amount=26
 		refund p1 as=r2 amount=half`, []fault{
 		{"too much of a grant is taken back", movesWithTakeBack("ann", promotions), all},

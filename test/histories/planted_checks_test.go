@@ -118,7 +118,7 @@ const (
 	paidTwice = "a debt is paid more often than it was ordered"
 	// manySequels has each kind of sequel, with money in suspense and a receivable.
 	manySequels = `
-		hub defaults refunds=partial starts=on
+		hub defaults starts=on
 		deposit d1 from=zoe to=shop amount=100 typed=typo
 		assign d1 as=a2 to=bob amount=half
 		pay p3 from=ann to=wes amount=26
@@ -212,7 +212,7 @@ func TestPlantedBugsTripTheChecksOfMoneyAndRequests(t *testing.T) {
 		},
 		{
 			"a debtor pays before its debt is collected", func(w *world) { w.cores[green].with(func() { w.cores[green].hidesFunds = true }) },
-			plays("debtor-withdraws p11 after=cash to=wes amount=1"),
+			plays("debtor-withdraws p11 after=cash to=wes amount=10"),
 		},
 		{"a mishap needs more than three actions", func(w *world) {
 			responds("/planted", acceptance, `{"state": "DONE"}`)(w)
@@ -306,7 +306,7 @@ func TestPlantedBugsExceedTheAllowances(t *testing.T) {
 		plays("refund d1 amount=10 as=r4")(w)
 	}
 	testFaults(t, `
-		hub defaults books=differ refunds=partial
+		hub defaults books=differ
 		deposit d1 amount=100 from=zoe to=shop
 		rail-books d1 amount=less
 		rail-returns d1 by=push`,

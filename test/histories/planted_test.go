@@ -80,7 +80,7 @@ var plantedEndings = []struct {
 }{
 	{
 		"no work can be closed, and the hub sees no funds", `
-		hub defaults refunds=partial rows=opaque
+		hub defaults rows=opaque
 		deposit d1 from=zoe to=shop amount=26
 		spend account=shop keep=5
 		rail-returns d1 by=push

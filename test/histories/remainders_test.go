@@ -136,8 +136,7 @@ func (w *world) compareRefunded(p *payment, shown ...cents) {
 	}
 }
 
-// compareRefundable requires refundable to be the largest amount that a refund accepts. A tenant without partial refunds accepts only
-// some amounts, so it tries each that the payment shows.
+// compareRefundable requires refundable to be the largest amount that a refund accepts. It tries each amount that the payment shows.
 func (w *world) compareRefundable(p *payment, refundable cents, own whereabouts) {
 	m := w.owners[p.ID]
 	try := func(amount cents) (bool, response) {

@@ -76,7 +76,7 @@ func replay(t *testing.T, h history, prepare func(w *world)) result {
 
 // optionalOptions are those without which a step is simpler.
 var optionalOptions = strings.Fields(
-	"refunds systems reports payouts charges exchange rails partitions credits bank scheme starts lender operator books waits grants " +
+	"systems reports payouts charges exchange rails partitions credits bank scheme starts lender operator books waits grants " +
 		"operators via wait only start rail row fees next meanwhile lose approval for",
 )
 

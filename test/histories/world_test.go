@@ -258,11 +258,8 @@ func (w *world) hasOpaqueRows() bool { return w.settings.options["rows"] == "opa
 func (w *world) flags() []string {
 	tenants := map[string]object{}
 	for tenant := range w.cores {
-		tenants[tenant] = object{
-			"id": tenant, "accountSystem": object{"kind": "http", "url": w.urls[tenant]}, "partialRefunds": w.settings.options["refunds"] != "",
-		}
+		tenants[tenant] = object{"id": tenant, "accountSystem": object{"kind": "http", "url": w.urls[tenant]}}
 		if w.isInit() {
-			tenants[tenant]["fees"] = object{"maxPercent": 25}
 			tenants[tenant]["reconciliation"] = object{
 				"daily": "02:00", "timeZone": "UTC", "maxExplained": object{"charge": object{"USD": "50.00"}},
 			}

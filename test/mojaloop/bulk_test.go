@@ -92,7 +92,7 @@ func TestThePartsOfABulkPayTheirFeeAndCanBeRefunded(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		s := newScheme(t, nil, map[string]any{
 			"hooks": map[string]any{"payee": map[string]any{"fees": map[string]any{"process": "payee-fee"}}},
-			"fees":  map[string]any{"accounts": map[string]any{"USD": "fees"}},
+			"fees":  map[string]any{"accounts": map[string]any{"USD": "fees"}, "maxPercent": 50},
 		}, "--flows", payeeHooks())
 		s.run(t, openPayeeFeeAccount)
 		s.addOutside(t)

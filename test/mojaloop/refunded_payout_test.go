@@ -26,7 +26,10 @@ type refunded struct {
 }
 
 func newRefunded(t *testing.T, settings map[string]any, flags ...string) refunded {
-	s := newScheme(t, settings, nil, flags...)
+	return payPinkbank(t, newScheme(t, settings, nil, flags...))
+}
+
+func payPinkbank(t *testing.T, s *scheme) refunded {
 	s.addOutside(t)
 	p := refunded{s, t, s.Begin("out", strings.Replace(dev.TransferBody("10", "USD"), dev.Payee, outsider, 1))}
 	s.awaitShown(t, p.id, "COMMITTED")
@@ -157,6 +160,18 @@ func TestRefundsAreRecordedAsThePayoutsReturns(t *testing.T) {
 			p.expectEnd("1000.00", first, second)
 		})
 	}
+}
+
+func TestThePayeesHookChargesNoRefundFromAScheme(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		s := newScheme(t, nil, map[string]any{
+			"hooks": map[string]any{"payee": map[string]any{"fees": map[string]any{"process": "payee-fee"}}},
+			"fees":  map[string]any{"accounts": map[string]any{"USD": "fees"}},
+		}, "--flows", payeeHooks())
+		s.run(t, openFeeAccount)
+		p := payPinkbank(t, s)
+		p.expectEnd("1000.00", p.refund("10"))
+	})
 }
 
 func TestAReturnUnderAnotherIDDoesNotCreditARefundAgain(t *testing.T) {

@@ -51,7 +51,7 @@ func launchArchived(t *testing.T, flags ...string) *archived {
 	}
 	a.flags = []string{
 		"--engine.partitions", "3", "--backup.store", a.backups, "--backup.archive", "log", "--backup.recipients", key.Recipient().String(),
-		"--operations.previousStore", a.tail, "--hub.tenants", partialRefundTenants,
+		"--operations.previousStore", a.tail,
 	}
 	a.flags = append(a.flags, flags...)
 	a.Process = dev.Start(t, "", a.flags...)

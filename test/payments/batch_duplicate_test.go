@@ -16,7 +16,7 @@ import (
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
-const holdingTenants = "[{id: greenbank, defaultPayee: bluebank}, {id: bluebank, partialRefunds: true}]"
+const holdingTenants = "[{id: greenbank, defaultPayee: bluebank}, {id: bluebank}]"
 
 // payroll is a file with a row for each amount.
 func payroll(cents ...int) string {

@@ -31,7 +31,7 @@ func refund(t *testing.T, p *dev.Process, original, callerID, amount string) str
 func TestConcurrentPartialRefundsNeverExceedThePayment(t *testing.T) {
 	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
-		p := dev.StartWithoutLegs(t, "", "--hub.tenants", "[{id: greenbank, defaultPayee: bluebank}, {id: bluebank, partialRefunds: true}]")
+		p := dev.StartWithoutLegs(t, "", "--hub.tenants", "[{id: greenbank, defaultPayee: bluebank}, {id: bluebank}]")
 		p.AwaitEnd(p.Begin("so that the payee could afford more", dev.TransferBody("50.00", "USD")))
 		id := p.Begin("original", dev.TransferBody("10.00", "USD"))
 		p.AwaitEnd(id)

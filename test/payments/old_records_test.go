@@ -11,7 +11,7 @@ import (
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
-var shortRetention = []string{"--engine.idempotency.retention", "1m", "--hub.tenants", partialRefundTenants}
+var shortRetention = []string{"--engine.idempotency.retention", "1m"}
 
 // outliveRetention waits until a payment has left the engine.
 func outliveRetention(t *testing.T, p *dev.Process, id string) {

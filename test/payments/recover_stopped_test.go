@@ -112,7 +112,7 @@ func TestEarlierPaymentsAreNotRefundedBeforeTheRecovery(t *testing.T) {
 	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		d := &disaster{t: t, backups: t.TempDir()}
-		p := dev.Start(t, "", "--backup.store", d.backups, "--hub.tenants", partialRefundTenants)
+		p := dev.Start(t, "", "--backup.store", d.backups)
 		payWithLegs(t, p, "so that the payee could afford more", "50.00")
 		early := payWithLegs(t, p, "early", "10.00")
 		d.backUp(p)
@@ -121,7 +121,7 @@ func TestEarlierPaymentsAreNotRefundedBeforeTheRecovery(t *testing.T) {
 			expectRefund(t, p, id, "first of "+id, "7.00", "COMMITTED")
 		}
 
-		p = d.restore(p, "--hub.tenants", partialRefundTenants)
+		p = d.restore(p)
 		time.Sleep(time.Second)
 		payWithLegs(t, p, "lost", "10.00") // its caller's retry gives it a new journal
 		for _, id := range []string{early, lost} {

@@ -63,7 +63,7 @@ func (d *disaster) recover(p *dev.Process, code int) (report recoveryReport) {
 func TestARestoreDuringAPayrollLosesNoRowAndNoRefund(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		d := &disaster{t: t, backups: t.TempDir()}
-		p := dev.Start(t, "", "--backup.store", d.backups, "--hub.tenants", partialRefundTenants)
+		p := dev.Start(t, "", "--backup.store", d.backups)
 		payWithLegs(t, p, "so that the payee could afford more", "200.00")
 		early := payWithLegs(t, p, "before the backup", "100.00")
 		setFaults(t, p, dev.Fault{Kind: "stall", Target: "bluebank/credit", Share: 1, Delay: "5s"})
@@ -82,7 +82,7 @@ func TestARestoreDuringAPayrollLosesNoRowAndNoRefund(t *testing.T) {
 		before := p.Money()
 
 		time.Sleep(time.Minute) // every deadline in the backup is overdue
-		p = d.restore(p, "--hub.tenants", partialRefundTenants)
+		p = d.restore(p)
 		if r := d.recover(p, 0); r.Recreated < 3 || r.Reservations != 2 {
 			t.Errorf("the recovery: %+v", r)
 		}

@@ -63,7 +63,7 @@ func TestAnApproverFreesTheAmountOfARefundWhoseFlowWasCancelled(t *testing.T) {
 		review := h.nextJob("review")
 		time.Sleep(2 * time.Second) // The operations store catches up.
 		refundAnyway := []string{"transfer", "refund", id, "--despite", first.TransactionID, "--reason", "test", "-o", "json"}
-		if _, _, problem := h.Command(refundAnyway...); !strings.Contains(problem, "already has a refund") {
+		if _, _, problem := h.Command(refundAnyway...); !strings.Contains(problem, "despite: ") {
 			t.Fatalf("a running refund can be set aside: %s", problem)
 		}
 

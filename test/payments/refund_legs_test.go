@@ -15,8 +15,6 @@ import (
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
-const partialRefundTenants = "[{id: greenbank, defaultPayee: bluebank}, {id: bluebank, partialRefunds: true}]"
-
 func askRefund(p *dev.Process, original, key, body string) dev.Answer {
 	return p.Ask(http.MethodPost, "/channel/transfer/"+original+"/refund", body,
 		"Platform-TenantId: "+dev.PayeeBank, "X-CorrelationID: "+key, "Content-Type: application/json")
@@ -73,7 +71,7 @@ func payWithLegs(t *testing.T, p *dev.Process, key, amount string) string {
 
 func TestPartialRefundsOfLegsStayWithinThePaymentAndReuseAnAbortedAmount(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		p := dev.Start(t, "", "--hub.tenants", partialRefundTenants)
+		p := dev.Start(t, "")
 		payWithLegs(t, p, "so that the payee could afford more", "50.00")
 		id := payWithLegs(t, p, "original", "10.00")
 		setStanding(t, p, "greenbank/accounts/green-1", "FROZEN")
@@ -97,7 +95,7 @@ func TestPartialRefundsOfLegsStayWithinThePaymentAndReuseAnAbortedAmount(t *test
 	})
 }
 
-func TestOneOfConcurrentRefundsOfLegsIsAccepted(t *testing.T) {
+func TestConcurrentRefundsOfLegsUnderOneKeyPayOnce(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		// The refunding tenant's own flow has no money tasks.
 		p := dev.Start(t, "", "--hub.tenants", "[{id: greenbank}, {id: bluebank, flows: {payment-transfer: local-transfer}}]")
@@ -107,20 +105,42 @@ func TestOneOfConcurrentRefundsOfLegsIsAccepted(t *testing.T) {
 		states := make([]string, 6)
 		var refunds sync.WaitGroup
 		for i := range states {
-			refunds.Go(func() { states[i] = refund(t, p, id, fmt.Sprint("part-", i), "1.00") })
+			refunds.Go(func() { states[i] = refund(t, p, id, "part", "1.00") })
 		}
 		refunds.Wait()
-		if all := strings.Join(states, "\n"); strings.Count(all, "a payment is refunded once") < 5 || !strings.Contains("\n"+all, "\nCOMMITTED") {
-			t.Errorf("six refunds without partialRefunds:\n%s", all)
+		if all := strings.Join(states, " "); strings.Count(all, "COMMITTED") != len(states) {
+			t.Errorf("six refunds under one key: %s", all)
 		}
 		expectMoney(t, p, money(900))
 		expectRefunds(t, p, id, "1.00 COMMITTED")
 	})
 }
 
+func TestAnOperatorsEqualRefundWaitsForAnApprover(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		p := dev.Start(t, "", "--hub.tenants", "[greenbank, bluebank]")
+		id := payWithLegs(t, p, "original", "10.00")
+		time.Sleep(2 * time.Second) // The operations store catches up.
+		refundPart := func(amount string) string {
+			_, out, problem := p.Command("payment", "refund", id, "--amount", amount, "--currency", "USD", "--reason", "test", "-o", "json")
+			return out + problem
+		}
+		refundPart("4.00")
+		refundPart("1.00")
+		again := refundPart("4")
+		if !strings.Contains(again, "WAITING") || !strings.Contains(again, "may repeat the refund") {
+			t.Fatalf("the same part again: %s", again)
+		}
+		expectMoney(t, p, money(500))
+		approveRequested(t, p, again)
+		time.Sleep(2 * time.Second) // The refund's transfer runs.
+		expectMoney(t, p, money(100))
+	})
+}
+
 func TestARefundReturnsTheFeeOnce(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		h := startHooks(t, feeHook, "partialRefunds: true")
+		h := startHooks(t, feeHook, "")
 		id := payWithLegs(t, h.Process, "original", "50.00")
 		h.expectBalances("949.25", "50.00", "0.75")
 		const withFees = `{"amount":{"amount":"10.00","currency":"USD"},"returnFees":true}`
@@ -130,7 +150,7 @@ func TestARefundReturnsTheFeeOnce(t *testing.T) {
 		if denied.TransferState != "ABORTED" || !strings.Contains(denied.ErrorInformation.ErrorDescription, "fees.refundable") {
 			t.Errorf("returning another tenant's fee: %+v", denied)
 		}
-		h.bind(feeHook+", fees: {refundable: true}", "partialRefunds: true")
+		h.bind(feeHook+", fees: {refundable: true}", "")
 		time.Sleep(2 * time.Second) // the bindings are reloaded
 		awaitAtPayee(t, h.Process, askRefund(h.Process, id, "with", withFees))
 		again := awaitAtPayee(t, h.Process, askRefund(h.Process, id, "again", withFees))

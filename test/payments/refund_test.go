@@ -9,8 +9,8 @@ import (
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
-// A refund is a transfer of its own, in the other direction, that both ledgers show; a payment is given back once, by whom it was
-// paid, and only if it was COMMITTED.
+// A refund is a transfer of its own, in the other direction, that both ledgers show; a key refunds once, only the tenant that was
+// paid can refund, and only a COMMITTED payment.
 func TestRefund(t *testing.T) { hubtest.Test(t, testRefund) }
 
 func testRefund(t *testing.T) {

@@ -56,7 +56,7 @@ func expectRepeats(t *testing.T, p *dev.Process, paid map[string]string) {
 func TestPaymentsSpreadOverAddedPartitions(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		d, gossip := &disaster{t: t, backups: t.TempDir()}, hubtest.FreeAddress(t)
-		p := dev.Start(t, "", "--backup.store", d.backups, "--hub.tenants", partialRefundTenants,
+		p := dev.Start(t, "", "--backup.store", d.backups,
 			"--engine.initialContactPoints", "["+gossip+"]", "--gossip-listen", gossip, "--node-listen", "127.0.0.1:0")
 		paid := map[string]string{}
 		pay := func(name string, n int) (ids []string) {
@@ -87,7 +87,7 @@ func TestPaymentsSpreadOverAddedPartitions(t *testing.T) {
 		if got := p.Money(); got != money {
 			t.Errorf("%s, want %s", got, money)
 		}
-		p = d.restore(p, "--hub.tenants", partialRefundTenants, "--engine.partitions", "3")
+		p = d.restore(p, "--engine.partitions", "3")
 		if r := d.recover(p, 0); r.Recreated != 9 {
 			t.Errorf("the recovery: %+v", r)
 		}

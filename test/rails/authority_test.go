@@ -171,7 +171,10 @@ func TestAMistakenLegIsRejected(t *testing.T) {
 		{"two equal fees", sampleFlow("two-equal-fees"), invalid},
 		{"a fee for each item", withFees(repeated(2, moneyTask("fee", `{amount: 1}`))), invalid},
 		{"two equal fees with ids", withFees(moneyTask("fee", `{amount: 1}`), moneyTask("fee", `{amount: 1, id: "levy"}`)), "COMMITTED"},
-		{"a high fee without a bound", sampleFlow("fee-percent-slip"), "COMMITTED"},
+		{"a fee of 25 %", withFees(moneyTask("fee", `{amount: 2.50}`)), "COMMITTED"},
+		{"a fee above 25 %", withFees(moneyTask("fee", `{amount: 2.51}`)), invalid},
+		{"a fee that is fifteen times the amount", sampleFlow("fee-percent-slip"), invalid},
+		{"a null bearer", sampleFlow("fee-null-bearer"), invalid},
 	}
 	hubtest.Test(t, func(t *testing.T) {
 		h := start(t, setup{tenant: ", " + ownFlow})

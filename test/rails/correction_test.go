@@ -196,7 +196,7 @@ func TestAReversalOfSpentMoneyTakesWhatIsThereAndListsTheRest(t *testing.T) {
 }
 
 func TestACorrectionMovesMoneyOnceAndCanBeUndone(t *testing.T) {
-	withHub(t, "to another customer and back", setup{tenant: ", partialRefunds: true"}, func(h *hub) {
+	withHub(t, "to another customer and back", setup{}, func(h *hub) {
 		id := h.deposit("green-shop", "100")
 		h.deposit("green-shop", "500") // It belongs to another payment.
 		h.expectRejected(id, "correct", `,"account":"green-1","amount":"100.01"`, "only 100.00 USD left")
@@ -339,7 +339,7 @@ func TestAReversalFollowsItsMoney(t *testing.T) {
 		h.expectBooks("green-1 1025.00")
 		h.expectMoney(id, "green-shop owes 25.00")
 	})
-	withHub(t, "and not beyond what a refund has left", setup{tenant: ", partialRefunds: true"}, func(h *hub) {
+	withHub(t, "and not beyond what a refund has left", setup{}, func(h *hub) {
 		id := h.deposit("green-1", "100")
 		h.onPayment(id, "refund", `,"amount":{"amount":"30","currency":"USD"}`)
 		h.reverseDeposit(id, "BACK-1", "100")

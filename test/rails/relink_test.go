@@ -151,13 +151,13 @@ func TestAReturnedRefundIsRepeatedFromItsReturn(t *testing.T) {
 		h.reverseDeposit(refund, "X", "30")
 		h.expectBooks("green-1 1000.00, green-shop 130.00")
 		h.expectMoney(deposit, "green-shop has 30.00")
-		h.expectRejected(deposit, "refund", "", "already has a refund")
+		h.expectRejected(deposit, "refund", "", "0.00 USD is left to refund")
 
 		back := h.firstReturn(refund)
 		h.onPayment(back, "refund", "")
 		h.expectBooks("green-1 1000.00, green-shop 100.00")
 		h.expectSends(2)
-		h.expectRejected(back, "refund", "", "already has a refund")
+		h.expectRejected(back, "refund", "", "0.00 USD is left to refund")
 	})
 }
 

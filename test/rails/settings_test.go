@@ -60,7 +60,7 @@ func TestAnEditThatIsNotInForceIsAFinding(t *testing.T) {
 		time.Sleep(time.Second)
 		h.run("config", "apply", file)
 		testkit.Contains(t, "payhub_settings_problems 0", func() string { return h.Manage("/metrics").Body })
-		writeFile(t, file, tenantsWith("partialRefunds: true"))
+		writeFile(t, file, tenantsWith("country: KE"))
 		time.Sleep(time.Second)
 		h.expectAt("/api/v1/doctor", "is not in force: version 1 is")
 	})
@@ -71,7 +71,7 @@ func TestSettingsAreApprovedKeptAndRolledBack(t *testing.T) {
 		h := startDev(t, makerChecker...)
 		h.approveAction(h.request("config", "apply", settingsFile(t, "hub: {tenants: [greenbank, bluebank]}")), "DONE")
 		limit := h.request("config", "apply", settingsFile(t, tenantsWith(dailyLimit)))
-		rival := h.request("config", "apply", settingsFile(t, tenantsWith("partialRefunds: true")))
+		rival := h.request("config", "apply", settingsFile(t, tenantsWith("country: KE")))
 		if shown := h.run("action", "show", limit); !strings.Contains(shown, `+ greenbank.payerLimits[0].amount is "5.00"`) {
 			t.Errorf("the approver sees %s", shown)
 		}

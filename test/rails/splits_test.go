@@ -25,7 +25,7 @@ func withSaver(t *testing.T, settings string, test func(s saver)) {
 				t.Fatal(err)
 			}
 		}
-		const tenant = `, partialRefunds: true, flows: {incoming-payment: own}, suspenseAccounts: {USD: held}, ` +
+		const tenant = `, flows: {incoming-payment: own}, suspenseAccounts: {USD: held}, ` +
 			`accountSystems: [{id: savings, kind: http, url: %q, match: "277555.*"}]%s`
 		h := start(t, setup{tenant: fmt.Sprintf(tenant, hubtest.NewServer(t, sample.Handler(core, false)).URL, settings)})
 		h.adapter.respond(`{"state":"done"}`, none)

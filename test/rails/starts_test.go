@@ -107,7 +107,7 @@ func TestAFlowCannotPassOnAnotherTenantsCredit(t *testing.T) {
 }
 
 func TestAStartedPaymentStaysWithinItsFeesAndIsLinked(t *testing.T) {
-	const settings = ", flows: {incoming-payment: own, payout: with-fee}, fees: {accounts: {USD: green-1}}, partialRefunds: true"
+	const settings = ", flows: {incoming-payment: own, payout: with-fee}, fees: {accounts: {USD: green-1}}"
 	withHub(t, "fee", setup{tenant: settings}, func(h *hub) {
 		deploy(h, flowOf(h.t, "with-fee", moneyTask("fee", "{amount: 1}"), callOf("payment-payout")))
 		deploy(h, flowOf(h.t, "own", callOf("payment-incoming"), toWallet("a", "9", ", maxFees: 0.99, wait: true"),

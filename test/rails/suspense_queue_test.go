@@ -12,7 +12,7 @@ import (
 
 func TestTheSuspenseQueueHasWhatIsStillThere(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		h := start(t, setup{tenant: ", partialRefunds: true"})
+		h := start(t, setup{})
 		typo := func(receipt, amount string) string {
 			return h.accepted(h.report(receipt, `"account":"typo","note":"School fees"`, amount))
 		}

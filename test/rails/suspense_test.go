@@ -70,7 +70,7 @@ func TestMoneyLeavesSuspenseOnceAndWithoutAFee(t *testing.T) {
 	} {
 		t.Run(verb, func(t *testing.T) {
 			hubtest.Test(t, func(t *testing.T) {
-				h := start(t, setup{tenant: ", partialRefunds: true, hooks: {payer: {fees: {decision: tariff}}, payee: {fees: {decision: tariff}}}"})
+				h := start(t, setup{tenant: ", hooks: {payer: {fees: {decision: tariff}}, payee: {fees: {decision: tariff}}}"})
 				deploy(h, table(t, "tariff", "role", `"payer"`, "2", "1"))
 				own, other := h.accepted(h.report("IN-1", `"account":"typo"`, "20")), h.accepted(h.report("IN-2", `"account":"typo"`, "50"))
 				h.expectBooks("green-1 1000.00, green-suspense 70.00")

@@ -14,7 +14,7 @@ import (
 
 func TestV1MakesOnePaymentForAKeyWhateverItsKind(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		green, blue := v1Clients(start(t, setup{tenant: ", partialRefunds: true"}))
+		green, blue := v1Clients(start(t, setup{}))
 		paid := green.payment(createPayment, v1Order(walletParty, greenParty, "10", ""), isCommitted)
 		kinds := []struct{ name, path, body string }{
 			{"transfer", "/payments", v1Order(greenParty, blueParty, "1", "")},
@@ -97,7 +97,7 @@ func TestV1FindsAPaymentByEachOfItsIDs(t *testing.T) {
 
 func TestV1SaysWhetherMoneyIsStillInSuspense(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		green, _ := v1Clients(start(t, setup{tenant: ", partialRefunds: true", args: []string{"--engine.idempotency.retention", "20s"}}))
+		green, _ := v1Clients(start(t, setup{args: []string{"--engine.idempotency.retention", "20s"}}))
 		cases := []struct {
 			name, verb, fields string
 			remains            bool

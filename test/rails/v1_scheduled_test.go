@@ -81,7 +81,7 @@ func TestAScheduledPaymentTakesTheSettingsOfItsDueDate(t *testing.T) {
 		{"a new fee", "", fees("two"), blueParty, isCommitted, feeOf2},
 		{"another fee", fees("one"), fees("two"), walletParty, isCommitted, feeOf2},
 		{"a removed fee", fees("one"), "", blueParty, isCommitted, noFee},
-		{"a new bound", fees("two"), fees("two") + `, fees: {maxFlat: {USD: "1"}}`, blueParty, isAborted, "HOOK_FAILED"},
+		{"a new bound", fees("two"), fees("two") + `, fees: {maxPercent: 10}`, blueParty, isAborted, "HOOK_FAILED"},
 		{"a flow that hides the hooks", ", " + ownFlow, fees("two"), blueParty, isAborted, "HOOK_FAILED"},
 		{"preset hooks", ", flows: {payment-transfer: preset}", fees("two"), blueParty, isAborted, "must keep the variable"},
 		{"another route", toAcme, toSecond, unnamed, isCommitted, `"rail":"second"`},

@@ -166,7 +166,7 @@ func TestV1RequestsAndRefundsHaveOneID(t *testing.T) {
 		const order = `{"amount":"4","metadata":{"case":"7"}}`
 		refund := blue.withKey("r").payment("POST "+path+"/refunds", order, isCommitted, `"original":"`+id, `"case":"7"`)
 		blue.withKey("r").payment("POST "+path+"/refunds", order, refund.ID)
-		blue.problem("POST "+path+"/refunds", order, "not_refundable", "partialRefunds")
+		blue.problem("POST "+path+"/refunds", `{"amount":"7"}`, "not_refundable", "6.00 USD is left")
 		blue.expectList("&original="+id, refund.ID, rejected)
 		green.expectBooks("green-1 994.00")
 

@@ -29,7 +29,7 @@ func confirmed(amount string) string {
 }
 
 // leaveInFlight stops one payment of each kind before its end. The amounts are powers of two, so a balance shows what was paid.
-func (h *hub) leaveInFlight() map[string]string {
+func (h *hub) leaveInFlight(format int) map[string]string {
 	ids, rail := map[string]string{}, h.useRail("pending")
 	begin := func(kind, path, body string, headers ...string) {
 		ids[kind] = h.await(`(?:"transactionId":"|/batch/Summary/)([^"]+)`, func() string {
@@ -43,7 +43,11 @@ func (h *hub) leaveInFlight() map[string]string {
 	reaches("scheme", `"confirmation"`)
 	h.kill()
 
-	h.startWithRail(", flows: {payment-transfer: flat-fee}")
+	flatFee := ", flows: {payment-transfer: flat-fee}"
+	if format >= lineageFormat { // The fee exceeds the default bound.
+		flatFee += `, fees: {maxFlat: {USD: "3.00"}}`
+	}
+	h.startWithRail(flatFee)
 	model, err := filepath.Abs("testdata/flat-fee.bpmn")
 	must(h.t, err)
 	h.run("deploy", model)

@@ -78,7 +78,7 @@ func writeArchive(t *testing.T, binary string) {
 	h.awaitGet("/v2/process-instances/"+c.Instances["timer"], "ACTIVE")
 	h.kill()
 	if format >= legsFormat {
-		c.InFlight = h.leaveInFlight()
+		c.InFlight = h.leaveInFlight(format)
 	}
 	if format >= servicesFormat {
 		c.Services = h.leaveServices()

@@ -10,7 +10,7 @@ type Fees struct {
 	Refundable bool `koanf:"refundable"`
 	// RefundableByLimitedKeys lets a key that is limited to accounts refund with returnFees, which debits the tenant's fee accounts.
 	RefundableByLimitedKeys bool `koanf:"refundableByLimitedKeys"`
-	// MaxPercent rejects a payment whose fees exceed this share of its amount, from 1 to 100. By default there is no bound.
+	// MaxPercent rejects a payment whose fees exceed this share of its amount, from 1 to 100. 0 is 25.
 	MaxPercent int `koanf:"maxPercent"`
 	// MaxFlat maps currencies to a bound that applies where it is higher than that of maxPercent, e.g. USD: "5.00".
 	MaxFlat map[string]string `koanf:"maxFlat"`
@@ -49,7 +49,7 @@ type RoleHooks struct {
 	// Screening allows or rejects a payment before money is held.
 	Screening Binding `koanf:"screening"`
 	// Fees applies limits and sets a fee.
-	Fees Binding `koanf:"fees"`
+	Fees FeesBinding `koanf:"fees"`
 	// Notification is a process that is started with a payment's outcome.
 	Notification Binding `koanf:"notification"`
 	// FeeAccount is the account in the payer's account system that fees are credited to.
@@ -62,4 +62,14 @@ type Binding struct {
 	Process string `koanf:"process"`
 	// Decision is the id of a DMN decision.
 	Decision string `koanf:"decision"`
+}
+
+// FeesBinding names the process or the decision of a fees hook.
+type FeesBinding struct {
+	// Process is the id of a BPMN process.
+	Process string `koanf:"process"`
+	// Decision is the id of a DMN decision.
+	Decision string `koanf:"decision"`
+	// Refunds lets the hook charge a refund too. Without it the hook can reject a refund, and its fee is not charged.
+	Refunds bool `koanf:"refunds"`
 }

@@ -269,7 +269,8 @@ func (b *bindings) deployed(ctx context.Context, id string) *bpmn.Process {
 func hooksOf(t config.Tenant) (contract.Hooks, error) {
 	role := func(h config.RoleHooks) contract.RoleHooks {
 		return contract.RoleHooks{
-			Screening: contract.Binding(h.Screening), Fees: contract.Binding(h.Fees), Notification: contract.Binding(h.Notification), FeeAccount: h.FeeAccount,
+			Screening: contract.Binding(h.Screening), Fees: contract.FeesBinding(h.Fees),
+			Notification: contract.Binding(h.Notification), FeeAccount: h.FeeAccount,
 		}
 	}
 	h := contract.Hooks{Payer: role(t.Hooks.Payer), Payee: role(t.Hooks.Payee), Flows: t.Hooks.Flows}

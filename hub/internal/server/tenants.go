@@ -43,7 +43,7 @@ func tenantsOf(n *node, configured []config.Tenant) (*tenant.Directory, error) {
 			SignatureMode: t.Signature.Mode, SignatureKey: t.Signature.Key, SignKey: t.Signature.SignKey,
 			CallbackHosts: t.Callbacks.Hosts, CallbackPrivate: t.Callbacks.Private || n.IsSandbox(),
 			CallbackMethod: t.Callbacks.Method, Times: timesOf(t),
-			PartialRefunds: true, Rails: railIDs(t), Routes: routesOf(t), Limited: len(t.PayerLimits) > 0, Hooks: bound, Pins: pins,
+			Rails: railIDs(t), Routes: routesOf(t), Limited: len(t.PayerLimits) > 0, Hooks: bound, Pins: pins,
 			Fees: feesOf(t.Fees), Checks: checksOf(t), Country: t.Country, Systems: systemsOf(t), CollectionKeys: t.CollectionKeys,
 			CollectionRepeats: t.CollectionRepeats, Bound: purposes,
 		}

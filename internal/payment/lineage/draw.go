@@ -143,7 +143,7 @@ func (d Draw) Counts() bool { return d.Stage != Void }
 // Unresolved reports whether it is still open what the draw moves.
 func (d Draw) Unresolved() bool { return d.Counts() && d.Status.State != contract.Committed }
 
-// IsListedAsRefund reports whether the rule of one refund applies to the draw. It also covers assignments and reversals.
+// IsListedAsRefund reports whether the payment lists the draw among its refunds. It also covers assignments and reversals.
 func (d Draw) IsListedAsRefund() bool { return d.Of.ID == "" && !d.refundsFromHolder() }
 
 func (d Draw) refundsFromHolder() bool { return d.Kind == Refund && len(d.Followed) > 0 }

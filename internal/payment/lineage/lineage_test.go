@@ -44,7 +44,7 @@ func TestTheStageOfADrawDecidesWhatIsHeldAndFree(t *testing.T) {
 		l := &Lineage{Payment: w[0], Draws: []Draw{drawOf(w[0], records[0])}}
 		expect(t, name+": the stage", l.Draws[0].Stage, c.stage)
 		expect(t, name+": the balance", l.Leg(payment.PayeeLeg), Balance{Held: usd(c.held), Free: usd(c.free)})
-		expect(t, name+": the largest refund", l.Most(Request{Kind: Refund}, partial), usd(c.free))
+		expect(t, name+": the largest refund", l.Most(Request{Kind: Refund}, Policy{}), usd(c.free))
 	}
 }
 
@@ -83,7 +83,7 @@ func TestAReversalDebitsNoHolderThatItsApproverHasNotSeen(t *testing.T) {
 	for shown, want := range map[string]payment.ReturnState{"ann": payment.ReturnOpen, "bob": "", "": ""} {
 		report := w.report(100)
 		report.Shown = shown
-		_, booking, err := w.at(0).PlanReversal(ReversalRequest{Report: report}, partial)
+		_, booking, err := w.at(0).PlanReversal(ReversalRequest{Report: report}, Policy{})
 		if booking.State != want || err != nil {
 			t.Errorf("after an approver has seen %q: %+v, %v", shown, booking, err)
 		}
@@ -150,14 +150,14 @@ func TestWhatALateRefundLacks(t *testing.T) {
 		"a holder has passed on":  {moved, moved.correct(1, "suspense", 30), 30},
 		"a holder has given back": {moved, moved.correct(1, "ann", 100), 100},
 	} {
-		late, _ := c.before.at(0).Plan(refundFrom(own(c.before), 100), partial)
+		late, _ := c.before.at(0).Plan(refundFrom(own(c.before), 100), Policy{})
 		expect(t, name+": the lacking amount", c.after.at(0).Lacking(late)[payment.PayerLeg].Amount.Minor, c.lacking)
 	}
 }
 
 func TestALateRefundDoesNotDebitASplitTwice(t *testing.T) {
 	deposit := pay("acme", "ann", legOf("share", payment.Credit, "split", 10))
-	late, _ := deposit.at(0).Plan(Request{Kind: Refund, ID: "request 2", TransferID: "2", Amount: usd(50)}, partial)
+	late, _ := deposit.at(0).Plan(Request{Kind: Refund, ID: "request 2", TransferID: "2", Amount: usd(50)}, Policy{})
 	lacks := deposit.refund(deposit.at(0).Holders()[0], 100).at(0).Lacking(late)
 	expect(t, "the number of debits that lack money", len(lacks), 1)
 	expect(t, "the lacking amount", lacks[late.DebitOf(deposit[0], "share")].Amount, usd(5))
@@ -165,7 +165,7 @@ func TestALateRefundDoesNotDebitASplitTwice(t *testing.T) {
 
 func TestALateRefundDoesNotDebitASplitForWhatWasCorrected(t *testing.T) {
 	deposit := pay("acme", "ann", legOf("share", payment.Credit, "split", 10))
-	late, _ := deposit.at(0).Plan(Request{Kind: Refund, ID: "request 2", TransferID: "2", Amount: usd(50)}, partial)
+	late, _ := deposit.at(0).Plan(Request{Kind: Refund, ID: "request 2", TransferID: "2", Amount: usd(50)}, Policy{})
 	moved := deposit.draw(0, Request{Kind: Correction, Leg: "share", Amount: usd(8)}, account("bob"))
 	debit := late.DebitOf(deposit[0], "share")
 	lacks := moved.at(0).Lacking(late)
@@ -360,7 +360,7 @@ func TestAFeeThatAReversalHasTakenIsNotRefundedAgain(t *testing.T) {
 	fee := legOf("fee", payment.Credit, "fee", 20)
 	fee.Bearer = payment.PayeeBears
 	l := pay("acme", "ann", fee).giveBack(25).correct(0, "position", 50).at(0)
-	expect(t, "what can be refunded", l.Most(Request{Kind: Refund}, partial), l.Unreturned())
+	expect(t, "what can be refunded", l.Most(Request{Kind: Refund}, Policy{}), l.Unreturned())
 }
 
 func TestAnAssignmentTakesOnlyWhatIsInSuspenseBesideAFee(t *testing.T) {
@@ -398,14 +398,14 @@ func TestTheMoneyOfAnUnconfirmedRefundCanPayTheShortfallThatItHasCaused(t *testi
 	w[1].Failure = &payment.Rejection{}
 	l := w.giveBack(80).at(0)
 	expect(t, "the balance", l.Leg(payment.PayeeLeg), Balance{Held: usd(30), Free: usd(10)})
-	expect(t, "what can be refunded", l.Most(Request{Kind: Refund}, partial), usd(0))
+	expect(t, "what can be refunded", l.Most(Request{Kind: Refund}, Policy{}), usd(0))
 }
 
 func TestAReturnedPayoutInSuspenseStaysUnrefundableAfterARecovery(t *testing.T) {
 	w := pay("ann", "acme").giveBack(100)
 	w[1].Terms.Rules, w[1].Legs[1] = payment.ThirdRules, legOf(payment.PayeeLeg, payment.Credit, "suspense", 100)
 	for range 3 {
-		expect(t, "what can be refunded", w.at(1).Most(Request{Kind: Refund}, partial), usd(0))
+		expect(t, "what can be refunded", w.at(1).Most(Request{Kind: Refund}, Policy{}), usd(0))
 		w[1].Terms = payment.RecreationTerms(w[1])
 	}
 }
@@ -427,8 +427,8 @@ func TestAReturnedRefundIsUndoneOnceTheReversalThatTookItsMoneyIs(t *testing.T) 
 func TestNothingIsRefundedThatThePayerHasByAReversal(t *testing.T) {
 	w := pay("acme", "ann").draw(0, Request{Kind: Refund, Amount: usd(100)}, payment.Leg{}).giveBack(30).supplement("ann", 50)
 	h, _ := w.at(0).Find("3")
-	expect(t, "what can be refunded", w.at(0).Most(refundFrom(h, 0), partial), usd(20))
+	expect(t, "what can be refunded", w.at(0).Most(refundFrom(h, 0), Policy{}), usd(20))
 
 	w = pay("acme", "ann").draw(0, Request{Kind: Refund, Amount: usd(30)}, payment.Leg{}).correct(0, "position", 70).giveBack(30)
-	expect(t, "what can be refunded after an undo", w.correct(2, "ann", 40).at(0).Most(Request{Kind: Refund}, partial), usd(10))
+	expect(t, "what can be refunded after an undo", w.correct(2, "ann", 40).at(0).Most(Request{Kind: Refund}, Policy{}), usd(10))
 }

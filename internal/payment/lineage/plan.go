@@ -36,8 +36,6 @@ type Request struct {
 
 // Policy has the facts that bear on a plan, and that no journal of the lineage has.
 type Policy struct {
-	// PartialRefunds allows more than one refund.
-	PartialRefunds bool
 	// KeeperOfFees is another tenant that has a fee of the payment, and does not let others return it.
 	KeeperOfFees string
 	// RailIsGone is true if the payer's rail is no longer configured.
@@ -144,11 +142,6 @@ func (l *Lineage) checkRefund(r Request, policy Policy) *payment.Rejection {
 	if rejection := cmp.Or(payment.Refundable(l.Payment), l.Unrefundable(policy)); rejection != nil {
 		return rejection
 	}
-	mayBeSeveral := policy.PartialRefunds || payment.LeavesInParts(l.Payment) || r.Holder != ""
-	if earlier := l.Refunds(); len(earlier) > 0 && !mayBeSeveral {
-		return reject(contract.CodeLimitExceeded,
-			"a payment is refunded once unless its tenant sets partialRefunds, and it has the refund %s", earlier[0].TransactionID)
-	}
 	repeats := append(payment.WithoutCorrections(l.reserved()), payment.Refund{Amount: money.Amount{Minor: r.Amount.Minor + policy.Overpaid}})
 	if policy.Overpaid > 0 && payment.Exceeds(l.Payment, repeats) {
 		return reject(contract.CodeLimitExceeded, "the rail has reversed the refunded payment, so its payer has that money already")
@@ -162,11 +155,6 @@ func (l *Lineage) checkRefund(r Request, policy Policy) *payment.Rejection {
 			"tenant %s has charged a fee, and has not set fees.refundable: refund without returnFees", policy.KeeperOfFees)
 	}
 	return nil
-}
-
-// Refunds lists the draws that count under the rule of one refund.
-func (l *Lineage) Refunds() []Draw {
-	return l.Select(func(d Draw) bool { return d.Counts() && d.IsListedAsRefund() })
 }
 
 // Unrefundable returns why no money of the payment can go to its payer; nil if some can.

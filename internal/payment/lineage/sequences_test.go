@@ -109,8 +109,8 @@ func (w world) judge(last Kind) error {
 	brought := -books[account("acme").Account] - books[account("position").Account]
 	for _, h := range l.Holders() {
 		all := max(min(h.Leg(h.Credit.ID).Held.Minor, brought), 0)
-		_, tooMuch := l.Plan(refundFrom(h, all+1), partial)
-		if _, rejection := l.Plan(refundFrom(h, all), partial); tooMuch == nil || rejection != nil && all > 0 {
+		_, tooMuch := l.Plan(refundFrom(h, all+1), Policy{})
+		if _, rejection := l.Plan(refundFrom(h, all), Policy{}); tooMuch == nil || rejection != nil && all > 0 {
 			return fmt.Errorf("the %d of the payment %s are not exactly what can be refunded", all, h.ID())
 		}
 	}

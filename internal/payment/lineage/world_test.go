@@ -103,15 +103,13 @@ func (w world) with(terms payment.Terms) world {
 	return append(slices.Clip(w), committed(terms))
 }
 
-var partial = Policy{PartialRefunds: true}
-
 // draw makes a request of the ith payment. Like the other steps, it returns nil if that is rejected.
 func (w world) draw(i int, r Request, other payment.Leg) world {
 	r.ID, r.TransferID, r.To = w.nextID(), w.nextID(), other.Account
 	if r.Kind == Refund {
 		r.ID = "request " + r.ID
 	}
-	planned, rejection := w.at(i).Plan(r, partial)
+	planned, rejection := w.at(i).Plan(r, Policy{})
 	switch {
 	case rejection != nil:
 		return nil
@@ -159,7 +157,7 @@ func (w world) giveBack(minor int64) world {
 	if w[0].Terms.PayeeRail != "" {
 		return w.with(payment.ReturnedPayoutTerms(w[0], r, w.nextID()))
 	}
-	planned, booking, err := l.PlanReversal(ReversalRequest{ID: w.nextID(), Report: r}, partial)
+	planned, booking, err := l.PlanReversal(ReversalRequest{ID: w.nextID(), Report: r}, Policy{})
 	if booking.State != "" || err != nil {
 		return nil
 	}

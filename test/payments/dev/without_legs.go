@@ -18,7 +18,7 @@ import (
 )
 
 // defaultTenants are those of payhub dev.
-const defaultTenants = "[{id: greenbank, partialRefunds: true}, {id: bluebank, partialRefunds: true}]"
+const defaultTenants = "[{id: greenbank}, {id: bluebank}]"
 
 // StartWithoutLegs is Start for a site that has deployed the retired flows, and binds them as BindRetiredFlows does.
 func StartWithoutLegs(t testing.TB, data string, args ...string) *Process {

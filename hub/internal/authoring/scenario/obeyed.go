@@ -16,7 +16,7 @@ import (
 var obeyedSettings = []string{
 	"hub.tenants", "connectors.http.hosts",
 	"tenant.id", "tenant.scheme", "tenant.flows", "tenant.hooks", "tenant.fees", "tenant.checks", "tenant.suspenseAccounts",
-	"tenant.escrowAccounts", "tenant.loanCentsAccounts", "tenant.defaultPayee", "tenant.latePolicy", "tenant.partialRefunds",
+	"tenant.escrowAccounts", "tenant.loanCentsAccounts", "tenant.defaultPayee", "tenant.latePolicy",
 	"tenant.times", "tenant.accountSystems", "tenant.routes", "tenant.payerLimits", "tenant.accountAttributes",
 	"tenant.collectionRepeats", "tenant.grants", "tenant.reconciliation",
 }

@@ -85,6 +85,10 @@ func TestFilesWithoutSettingsKeepTheirResultsAndWarnOfAssumedPayments(t *testing
 	}
 }
 
+func TestTheDefaultsBoundFeesAndChargeNoRefund(t *testing.T) {
+	mustPass(t, runFiles(t, string(read(t, "testdata/fees.test.yaml"))))
+}
+
 // The file names secrets, key files and servers that do not exist.
 func TestACaseGetsTheRulesOfItsSettingsAndOnlyMocks(t *testing.T) {
 	mustPass(t, runFiles(t, string(read(t, "testdata/settings.test.yaml"))))

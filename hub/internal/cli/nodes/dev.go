@@ -27,9 +27,7 @@ func DevCommand(a *kit.App) *cobra.Command {
 			"  payhub dev --demo          # with payments and work to try in the console; keeps its data in ./payhub-demo\n" +
 			"  payhub dev --temporary --hub.tenants '[{id: greenbank, scheme: mojaloop}, {id: bluebank, scheme: mojaloop}]'",
 		RunE: func(c *cobra.Command, _ []string) error {
-			defaults := map[string]any{"hub.tenants": []any{
-				map[string]any{"id": "greenbank", "partialRefunds": true}, map[string]any{"id": "bluebank", "partialRefunds": true},
-			}}
+			defaults := map[string]any{"hub.tenants": []any{"greenbank", "bluebank"}}
 			dev := &server.Dev{FlowsDir: flowsDir, Scheme: scheme.Hub, SchemeListen: scheme.Listen, Publish: publish}
 			if publish && !asDemo {
 				return kit.Usage("dev", "--publish needs --demo", "only the demo is sure to reach no real account")

@@ -204,7 +204,7 @@ func (e endpoint) tryAll(t *testing.T) (tried int) {
 // try sends one request with one field changed.
 func (e endpoint) try(h *hub, way []any, what, body string) {
 	h.Helper()
-	h.forget() // a payment is given back once
+	h.forget() // Each mutation reuses the key.
 	got := h.call("POST", e.path, body)
 	var value any
 	if err := json.Unmarshal([]byte(body), &value); err != nil {

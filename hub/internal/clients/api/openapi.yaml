@@ -68,7 +68,7 @@ paths:
       operationId: refundTransfer
       tags: [payments]
       summary: Refund a payment
-      description: "The caller is the payee's tenant. The refund is a separate payment in the other direction, for all or part of the amount, and has that payment's status. A second refund gets 409, unless all earlier ones are ABORTED or the tenant sets partialRefunds. For an incoming scheme payment, use the scheme's transfer id."
+      description: "The caller is the payee's tenant. The refund is a separate payment in the other direction, for all or part of the amount, and has that payment's status. Each key makes another refund, which is ABORTED if it exceeds what is left of the payment. For an incoming scheme payment, use the scheme's transfer id."
       parameters:
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/Correlation"

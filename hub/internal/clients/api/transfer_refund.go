@@ -22,8 +22,7 @@ type RefundRequest struct {
 var nearReturnFees = regexp.MustCompile(`(?i)^(return|refund)[-_ ]?fees?$`)
 
 // refundTransfer serves POST /channel/transfer/{transactionId}/refund: the institution that was paid gives a payment back, by a
-// transfer of its own in the other direction. A payment is given back once: another id of the caller's is
-// refused, unless all refunds before it were ABORTED or the tenant allows partial refunds.
+// transfer of its own in the other direction. Each key makes another refund, up to the amount of the payment.
 func (a *API) refundTransfer(r *http.Request) reply {
 	in, p := a.take(r, apiRefund)
 	if p != nil {

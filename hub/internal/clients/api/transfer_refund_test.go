@@ -7,8 +7,7 @@ import (
 	"github.com/payhub/payhub/engine/enginepb"
 )
 
-// A payment is given back once: the payment's id is the key, whatever the caller calls the request.
-func TestAPaymentIsGivenBackOnce(t *testing.T) {
+func TestEachKeyMakesOneRefund(t *testing.T) {
 	h := newHub(t)
 	const original = "b0a19ee0-658a-50dc-a248-6862c6c20576"
 	path := "/channel/transfer/" + original + "/refund"
@@ -17,10 +16,6 @@ func TestAPaymentIsGivenBackOnce(t *testing.T) {
 	v := h.only(t).variables
 	if first.status != 200 || string(v["originalTransactionId"]) != `"`+original+`"` || string(v["tenantId"]) != `"greenbank"` || string(v["amount"]) != `{"amount":"4.00","currency":"USD"}` {
 		t.Fatalf("%d %s: %s", first.status, first.text, v)
-	}
-	// A second part of the same size must not be taken for paid.
-	if second := h.call("POST", path, `{"amount":{"amount":"4.00","currency":"USD"}}`, "X-CorrelationID: another"); second.status != 409 || !strings.Contains(second.text, id) {
-		t.Errorf("the same under another id of the caller's: %d %s", second.status, second.text)
 	}
 	if more := h.call("POST", path, `{}`); more.status != 409 {
 		t.Errorf("another amount: %d %s", more.status, more.text)
@@ -48,8 +43,9 @@ func TestAPaymentIsGivenBackOnce(t *testing.T) {
 			t.Errorf("%s: %d %s, want %s", caller, got.status, got.text, want)
 		}
 	}
-	if third := h.call("POST", path, `{}`, "X-CorrelationID: a third"); third.status != 409 || h.count() != 2 {
-		t.Errorf("a third, while the second runs: %d %s", third.status, third.text)
+	third := h.call("POST", path, `{"amount":{"amount":"4.00","currency":"USD"}}`, "X-CorrelationID: a third")
+	if third.status != 200 || third.json["transactionId"] == id || h.count() != 3 {
+		t.Errorf("an equal part under another key, while the second runs: %d %s", third.status, third.text)
 	}
 }
 

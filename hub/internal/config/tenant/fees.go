@@ -6,7 +6,6 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 )
 
@@ -19,24 +18,16 @@ type Fees struct {
 	Refundable bool
 	// RefundableByLimitedKeys lets a key that is limited to accounts return them.
 	RefundableByLimitedKeys bool
-	// MaxPercent and MaxFlat bound the fees of one payment: they may reach that share of its amount, or the flat amount of its currency.
+	// MaxPercent and MaxFlat are the settings of [Fees.Bound]. MaxPercent is 0 for the default.
 	MaxPercent int
 	MaxFlat    map[string]string
 }
 
-// Max returns the most that the fees of a payment may add up to; the zero value if there is no bound.
-func (f Fees) Max(paid contract.Amount) money.Amount {
-	amount, err := money.Parse(paid.Value, paid.Currency)
-	flat, hasFlat := f.MaxFlat[paid.Currency]
-	if err != nil || f.MaxPercent == 0 && !hasFlat {
-		return money.Amount{}
-	}
-	percent := int64(f.MaxPercent)
-	amount.Minor = amount.Minor/100*percent + (amount.Minor%100*percent+99)/100 // rounds up, and cannot overflow
-	if least, err := money.Parse(flat, paid.Currency); err == nil {
-		amount.Minor = max(amount.Minor, least.Minor)
-	}
-	return amount
+const defaultMaxFeePercent = 25
+
+// Bound returns the bound of the fees of one payment in a currency.
+func (f Fees) Bound(currency string) money.FeeBound {
+	return money.FeeBound{Percent: cmp.Or(f.MaxPercent, defaultMaxFeePercent), Flat: f.MaxFlat[currency]}
 }
 
 // FeeAccount is the account that the tenant's fees in a currency are credited to; empty if it has none.
@@ -54,7 +45,7 @@ func (f Fees) check() error {
 		}
 	}
 	if f.MaxPercent < 0 || f.MaxPercent > 100 {
-		return fmt.Errorf("fees.maxPercent is %d: use 1 to 100, or 0 for no bound", f.MaxPercent)
+		return fmt.Errorf("fees.maxPercent is %d: use 1 to 100", f.MaxPercent)
 	}
 	for _, currency := range slices.Sorted(maps.Keys(f.MaxFlat)) {
 		if _, err := money.Parse(f.MaxFlat[currency], currency); err != nil {

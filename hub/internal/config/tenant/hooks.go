@@ -7,15 +7,22 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 )
 
+func (t Tenant) hooksOf(role string) contract.RoleHooks {
+	if role == contract.RolePayee {
+		return t.Hooks.Payee
+	}
+	return t.Hooks.Payer
+}
+
+// ChargesRefunds reports whether the tenant's fees hook for a role may charge a refund.
+func (t Tenant) ChargesRefunds(role string) bool { return t.hooksOf(role).Fees.Refunds }
+
 // BoundHooks lists the hooks that the tenant has bound for a role, in the order in which they run.
 func (t Tenant) BoundHooks(role string) (bound []contract.HookCall) {
-	h := t.Hooks.Payer
-	if role == contract.RolePayee {
-		h = t.Hooks.Payee
-	}
+	h := t.hooksOf(role)
 	for _, call := range []contract.HookCall{
 		{Hook: contract.HookScreening, Binding: h.Screening},
-		{Hook: contract.HookFees, Binding: h.Fees, FeeAccount: h.FeeAccount},
+		{Hook: contract.HookFees, Binding: contract.Binding{Process: h.Fees.Process, Decision: h.Fees.Decision}, FeeAccount: h.FeeAccount},
 		{Hook: contract.HookNotification, Binding: h.Notification},
 	} {
 		if call.Binding != (contract.Binding{}) {

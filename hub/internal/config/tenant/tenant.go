@@ -100,8 +100,6 @@ type Tenant struct {
 	// Country is the code of ISO 3166-1 by which national phone numbers in its payrolls are read. It may be empty.
 	Country string
 
-	// PartialRefunds lets it give a payment back in several refunds, up to the amount.
-	PartialRefunds bool
 	// CollectionRepeats is how often a flow may try a failed collection again.
 	CollectionRepeats int
 

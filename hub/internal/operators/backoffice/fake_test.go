@@ -18,6 +18,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdktest"
 	"github.com/payhub/payhub/engine/gatewaypb"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
 )
 
 // engine is an engine in memory, as far as operators need one: it runs the flow operator-action, and writes down what is done
@@ -247,7 +248,7 @@ func (e *engine) done() []string {
 	return slices.Clone(e.did)
 }
 
-// refunds gives payments back, once each.
+// refunds keeps the last refund of each payment.
 type refunds struct {
 	mu    sync.Mutex
 	given map[string]string // amounts by original
@@ -278,7 +279,14 @@ func (r *refunds) RefundStatus(ctx context.Context, tenant, id string) (contract
 	return now, err
 }
 
-func (r *refunds) AllowsPartialRefunds(string) bool { return false }
+func (r *refunds) EqualRefund(_ context.Context, _, original string, amount money.Amount) (string, error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if strings.HasPrefix(r.given[original], amount.String()) {
+		return "refund-of-" + original, nil
+	}
+	return "", nil
+}
 
 // inbox has the messages m-1 and m-2, which wait for a decision each.
 type inbox struct {

@@ -1320,7 +1320,7 @@ paths:
       operationId: refundTransfer
       tags: [actions]
       summary: "Refund a payment"
-      description: "A separate payment from the payee's tenant, up to the amount paid. A payment has one refund unless that tenant sets partialRefunds."
+      description: "A separate payment from the payee's tenant, up to the amount paid. A part that equals an earlier refund needs an approval."
       parameters:
         - {name: id, in: path, required: true, schema: {type: string}}
         - {$ref: "#/components/parameters/DryRun"}
@@ -3649,7 +3649,7 @@ components:
           items: {type: object, required: [transactionId, amount, state, startedAt], properties: {transactionId: {type: string}, amount: {type: string}, state: {$ref: "#/components/schemas/PaymentState"}, reason: {type: string}, startedAt: {type: integer}, summary: {$ref: "#/components/schemas/TransferSummary"}}}
         refunded: {type: string, description: "sum of the COMMITTED refunds; absent if zero"}
         refundable: {type: string, description: "the most that a new refund may return; absent if no refund is possible"}
-        partialRefunds: {type: boolean, description: "the payee's tenant allows several refunds"}
+        partialRefunds: {type: boolean, description: "true for every payment, and false for a request"}
         callbacks:
           type: array
           items:

@@ -20,7 +20,7 @@ func (r *paymentRecord) addBalanceWithoutLegs(t ops.Transfer) {
 			continue
 		}
 		amount, err := money.Parse(refund.Amount, t.Currency)
-		allowed = allowed && r.PartialRefunds && err == nil
+		allowed = allowed && err == nil
 		left.Minor -= amount.Minor
 		if refund.State == contract.Committed {
 			refunded.Minor += amount.Minor

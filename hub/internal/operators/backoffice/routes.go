@@ -38,7 +38,7 @@ func (a *API) subjects() (s subjects) {
 	k := a.kinds
 	s.phee = &pheeAPI{store: a.store, maskers: a.maskers}
 	s.inbox = &inboxAPI{store: a.store}
-	s.transfers = &transferAPI{store: a.store, engine: a.engine, refunds: k.payments.Refunds, log: a.log, maskers: a.maskers, phee: s.phee}
+	s.transfers = &transferAPI{store: a.store, engine: a.engine, log: a.log, maskers: a.maskers, phee: s.phee}
 	s.transfers.payments, s.transfers.rails = k.payments, k.places.Rails
 	s.instances = &instanceAPI{store: a.store}
 	s.batches = &batchAPI{store: a.store, engine: a.engine, maskers: a.maskers}

@@ -22,8 +22,9 @@ import (
 type paymentRecord struct {
 	Refunds []recordedRefund `json:"refunds"`
 	// Refunded is the sum of the COMMITTED refunds, and Refundable the most that a new refund may return. Each is empty if it is zero.
-	Refunded       string             `json:"refunded,omitempty"`
-	Refundable     string             `json:"refundable,omitempty"`
+	Refunded   string `json:"refunded,omitempty"`
+	Refundable string `json:"refundable,omitempty"`
+	// PartialRefunds is true for every payment. Released clients read it.
 	PartialRefunds bool               `json:"partialRefunds"`
 	Callbacks      []recordedCallback `json:"callbacks"`
 	Journal        []sdk.JournalEntry `json:"journal"`
@@ -83,7 +84,7 @@ func (a *transferAPI) showRecord(r *request) (any, error) {
 		if record.Refunds, err = refundsOf(r.Context(), a.store, t); err != nil {
 			return nil, err
 		}
-		record.PartialRefunds = a.refunds != nil && a.refunds.AllowsPartialRefunds(t.PayeeTenant)
+		record.PartialRefunds = true
 		if err := a.addBalance(r.Context(), &record, t); err != nil {
 			return nil, err
 		}
@@ -165,7 +166,7 @@ func (a *transferAPI) addBalance(ctx context.Context, record *paymentRecord, t o
 	defer cancel()
 	refundable, err := a.payments.MostRefundable(ctx, t)
 	if err != nil { // The engine cannot be read, so the store's lineage is the best that is known.
-		refundable = l.Most(lineage.Request{Kind: lineage.Refund}, lineage.Policy{PartialRefunds: record.PartialRefunds})
+		refundable = l.Most(lineage.Request{Kind: lineage.Refund}, lineage.Policy{})
 	}
 	record.Refunded, record.Refundable = unlessZero(l.Refunded()), unlessZero(refundable)
 	return nil

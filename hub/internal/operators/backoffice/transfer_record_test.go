@@ -17,18 +17,21 @@ func TestRefundedAndRefundableAmounts(t *testing.T) {
 	for _, c := range []struct {
 		name                 string
 		state                contract.State
-		partial              bool
 		refunds              []recordedRefund
 		refunded, refundable string
 	}{
-		{"no refund", contract.Committed, false, nil, "", "10.50"},
-		{"not paid", contract.Aborted, true, nil, "", ""},
-		{"aborted refund", contract.Committed, false, []recordedRefund{refund("10.50", contract.Aborted)}, "", "10.50"},
-		{"only one refund allowed", contract.Committed, false, []recordedRefund{refund("3", contract.Committed)}, "3.00", ""},
-		{"a refund in doubt reserves", contract.Committed, true, []recordedRefund{refund("3", contract.Committed), refund("0.1", contract.InDoubt)}, "3.00", "7.40"},
-		{"fully refunded", contract.Committed, true, []recordedRefund{refund("10", contract.Committed), refund("0.50", contract.Committed)}, "10.50", ""},
+		{"no refund", contract.Committed, nil, "", "10.50"},
+		{"not paid", contract.Aborted, nil, "", ""},
+		{"aborted refund", contract.Committed, []recordedRefund{refund("10.50", contract.Aborted)}, "", "10.50"},
+		{"a part", contract.Committed, []recordedRefund{refund("3", contract.Committed)}, "3.00", "7.50"},
+		{
+			"a refund in doubt reserves", contract.Committed,
+			[]recordedRefund{refund("3", contract.Committed), refund("0.1", contract.InDoubt)},
+			"3.00", "7.40",
+		},
+		{"in full", contract.Committed, []recordedRefund{refund("10", contract.Committed), refund("0.50", contract.Committed)}, "10.50", ""},
 	} {
-		r := paymentRecord{Refunds: c.refunds, PartialRefunds: c.partial}
+		r := paymentRecord{Refunds: c.refunds}
 		r.addBalanceWithoutLegs(ops.Transfer{Amount: "10.50", Currency: "USD", State: string(c.state)})
 		if r.Refunded != c.refunded || r.Refundable != c.refundable {
 			t.Errorf("%s: refunded %q and refundable %q, want %q and %q", c.name, r.Refunded, r.Refundable, c.refunded, c.refundable)

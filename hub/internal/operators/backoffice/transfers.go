@@ -24,7 +24,6 @@ type transferAPI struct {
 	maskers
 	store    *ops.Store
 	engine   action.Engine
-	refunds  payments.Refunds
 	log      *slog.Logger
 	phee     *pheeAPI
 	payments *payments.Kinds

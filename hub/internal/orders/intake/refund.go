@@ -61,7 +61,7 @@ type refundVariables struct {
 	Ordered payment.Instruction `json:"paymentInstruction"`
 }
 
-// SubmitRefund starts a refund, once for its key. A payment has one refund, unless the earlier ones failed or its tenant allows more.
+// SubmitRefund starts a refund, once for its key. The refunds of a payment never exceed its amount.
 func (s *Service) SubmitRefund(ctx context.Context, o RefundOrder) (Accepted, error) {
 	accepted, rejection := s.submitRefund(ctx, o)
 	if !sparesRepeats(o.Envelope, rejection) {
@@ -118,7 +118,7 @@ func (s *Service) submitRefund(ctx context.Context, o RefundOrder) (Accepted, er
 	}
 	once.Journal = journal.OpenRequest(once, o.terms(slot, original))
 	accepted, err := s.start(ctx, o.withCallback(Request{Once: once}))
-	if errors.Is(err, sdk.ErrKeyReused) && slot.nextNumber && o.Tenant.PartialRefunds {
+	if errors.Is(err, sdk.ErrKeyReused) && slot.nextNumber {
 		return s.submitRefund(ctx, o) // a concurrent refund has taken this number
 	}
 	if err != nil {
@@ -160,7 +160,7 @@ type refundSlot struct {
 	further, nextNumber bool
 }
 
-// refundSlot finds the id of a refund, and enforces the rule of one refund.
+// refundSlot finds the id of a refund.
 func (s *Service) refundSlot(ctx context.Context, o RefundOrder, original string) (refundSlot, error) {
 	owner, err := refund.ByKey(ctx, s.Engine, o.Tenant.ID, o.Key) // first, so that the refunds which are read next include this one
 	if err != nil {
@@ -183,13 +183,6 @@ func (s *Service) refundSlot(ctx context.Context, o RefundOrder, original string
 	}
 	if err == nil && o.Original != nil {
 		err = o.check(ctx, book, slot.id)
-	}
-	if err != nil || o.Tenant.PartialRefunds {
-		return slot, err
-	}
-	other, err := book.Claim(ctx, slot.id)
-	if err == nil && other != nil {
-		err = refundedOnce(other.TransactionID, other.Status.State)
 	}
 	return slot, err
 }
@@ -226,11 +219,6 @@ func (o RefundOrder) check(ctx context.Context, book *refund.Book, id string) er
 		return &ConflictError{Field: "transactionId", Reason: rejection.Reason}
 	}
 	return err
-}
-
-func refundedOnce(other string, state contract.State) error {
-	reason := fmt.Sprintf("a payment is refunded once unless its tenant sets partialRefunds, and its refund %s is %s", other, state)
-	return &ConflictError{Field: "transactionId", Reason: reason, Cause: sdk.ErrKeyReused}
 }
 
 // terms returns those that a refund shows until its transfer starts.

@@ -26,11 +26,8 @@ func (s *Service) numberedRefund(ctx context.Context, e Envelope, original, owne
 		return refundSlot{}, err
 	}
 	number := slices.IndexFunc(given, func(r Seen) bool { return r.CallerKey == e.Key })
-	other, further := standing(given)
+	_, further := standing(given)
 	if number < 0 {
-		if further && !e.Tenant.PartialRefunds {
-			return refundSlot{}, refundedOnce(other.ID, other.Status.State)
-		}
 		number = len(given)
 	}
 	id := refundID(e.Tenant.ID, original, number)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/records/refund"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/payment"
@@ -87,8 +88,25 @@ func (s *Service) RefundStatus(ctx context.Context, tenantID, id string) (contra
 	return seen.Status, err
 }
 
-// AllowsPartialRefunds reports whether a tenant may give a payment back in several parts.
-func (s *Service) AllowsPartialRefunds(tenantID string) bool {
-	t, _ := s.Tenants.Get(tenantID)
-	return t.PartialRefunds
+// EqualRefund returns the id of a payment's refund that has an amount and may have moved money, or "". The amounts of the refunds of a
+// payment without legs are not read, so each of them counts.
+func (s *Service) EqualRefund(ctx context.Context, tenantID, original string, amount money.Amount) (string, error) {
+	book, err := s.Refunds().Find(ctx, tenantID, original)
+	if errors.Is(err, refund.ErrNoLegs) {
+		given, err := s.numberedRefunds(ctx, tenantID, original)
+		latest, _ := standing(given)
+		return latest.ID, err
+	}
+	if err != nil {
+		return "", err
+	}
+	l, err := book.Lineage(ctx)
+	if err != nil {
+		return "", err
+	}
+	equal := l.Select(func(d lineage.Draw) bool { return d.Kind == lineage.Refund && d.Counts() && d.Amount == amount })
+	if len(equal) == 0 {
+		return "", nil
+	}
+	return equal[len(equal)-1].TransactionID, nil
 }

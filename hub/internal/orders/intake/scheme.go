@@ -33,7 +33,9 @@ func (s *Starter) StartIncoming(ctx context.Context, once sdk.Once, terms paymen
 func (s *Starter) CheckQuote(ctx context.Context, id string, terms payment.Terms, payee payment.Leg) (contract.HookRun, error) {
 	passed := contract.HookRun{Result: contract.Result{Outcome: contract.Done}}
 	owner, _ := s.tenants.Get(terms.Owner())
-	calls := hooks.Bind(new(sdk.Once), hooks.Parties{Payee: owner, Owner: owner.ID, Currency: terms.Amount.Currency, Legs: true})
+	calls := hooks.Bind(new(sdk.Once), hooks.Parties{
+		Payee: owner, Owner: owner.ID, Currency: terms.Amount.Currency, Legs: true, Refund: terms.IsRefund(),
+	})
 	if flow, bound := owner.FlowFor(tenant.PurposeIncomingTransfer); len(calls) == 0 || !bound || flow == flows.MojaloopIncomingTransfer {
 		return passed, nil
 	}
@@ -114,15 +116,17 @@ const defaultAgreeTime = 5 * time.Minute
 
 // withConversion makes a payout buy its amount with another currency, at a cost that the payer has to confirm.
 func withConversion(terms payment.Terms, owner tenant.Tenant, from string) payment.Terms {
-	terms.Conversion = payment.Conversion{From: money.Currency(from), MaxFeePercent: owner.Fees.MaxPercent}
+	terms.Conversion = payment.Conversion{From: money.Currency(from), MaxFeePercent: owner.Fees.Bound(from).Percent}
 	terms.ConfirmMillis = cmp.Or(time.Duration(owner.Times.Agree), defaultAgreeTime).Milliseconds()
 	return terms
 }
 
 // maxFees returns the owner's bound. A conversion starts with that of the lowest cost.
 func maxFees(terms payment.Terms, owner tenant.Tenant) money.Amount {
+	bound := owner.Fees.Bound(terms.PayerCurrency())
 	if terms.Converts() {
-		return owner.Fees.Max(payment.Wire(money.Amount{Minor: 1, Currency: terms.Conversion.From}))
+		return bound.Of(money.Amount{Minor: 1, Currency: terms.Conversion.From})
 	}
-	return owner.Fees.Max(terms.Amount)
+	amount, _ := money.Parse(terms.Amount.Value, terms.Amount.Currency) // Terms with an invalid amount start no payment.
+	return bound.Of(amount)
 }

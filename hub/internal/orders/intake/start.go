@@ -205,7 +205,9 @@ func bind(tenants *tenant.Directory, once *sdk.Once, terms *payment.Terms) []con
 	if terms.PayeeRail == "" {
 		payee, _ = tenants.Get(terms.PayeeTenant)
 	}
-	calls := hooks.Bind(once, hooks.Parties{Payer: payer, Payee: payee, Owner: owner.ID, Currency: terms.PayerCurrency(), Legs: true})
+	calls := hooks.Bind(once, hooks.Parties{
+		Payer: payer, Payee: payee, Owner: owner.ID, Currency: terms.PayerCurrency(), Legs: true, Refund: terms.IsRefund(),
+	})
 	terms.Kind = terms.KindOrDefault()
 	calls, terms.Checks = hooks.Require(*terms, calls)
 	terms.Strict, terms.RateBands = true, owner.Checks.BandsFrom(terms.Amount.Currency)

@@ -16,7 +16,7 @@ import (
 
 // The names of the entries. The first three have a [payment.Refund], and the last one about a refund counts.
 const (
-	// entryClaimed is an accepted refund of a tenant without partial refunds. It has no amount yet.
+	// entryClaimed is an accepted refund that has no amount yet. Only earlier releases have written it.
 	entryClaimed = "refund claimed"
 	// entryReserved is a refund that has passed its check.
 	entryReserved = payment.EntryDrawReserved

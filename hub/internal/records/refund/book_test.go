@@ -25,7 +25,7 @@ type engine struct {
 	now     time.Time
 }
 
-func newService(t *testing.T, partialRefunds bool) (*refund.Service, *engine) {
+func newService(t *testing.T) (*refund.Service, *engine) {
 	t.Helper()
 	amount := money.Amount{Minor: 15000, Currency: "USD"}
 	legs := []payment.Leg{
@@ -40,7 +40,7 @@ func newService(t *testing.T, partialRefunds bool) (*refund.Service, *engine) {
 	e.add(record.JournalSignal, payment.SignalRecovered, payment.Signal{Recovered: paid})
 	tenants, err := tenant.New(
 		tenant.Tenant{ID: "green", Scheme: tenant.SchemeLocal, Flow: "flow", AccountSystem: "ledger"},
-		tenant.Tenant{ID: "blue", Scheme: tenant.SchemeLocal, Flow: "flow", AccountSystem: "ledger", PartialRefunds: partialRefunds},
+		tenant.Tenant{ID: "blue", Scheme: tenant.SchemeLocal, Flow: "flow", AccountSystem: "ledger"},
 	)
 	if err != nil {
 		t.Fatal(err)
@@ -83,7 +83,7 @@ func dollar(id string) lineage.Request {
 }
 
 func TestARefundThatFitsLooksUpNoEarlierOne(t *testing.T) {
-	s, e := newService(t, true)
+	s, e := newService(t)
 	stale := find(t, s)
 	first := e.lookups + 1 // and the last restore
 	for i := range 150 {
@@ -99,30 +99,21 @@ func TestARefundThatFitsLooksUpNoEarlierOne(t *testing.T) {
 	}
 }
 
-func TestAClaimWhoseRefundNeverStartsExpires(t *testing.T) {
-	s, e := newService(t, false)
-	claim := func(id string) *lineage.Draw {
-		other, err := find(t, s).Claim(t.Context(), id)
-		if err != nil {
-			t.Fatal(err)
+func TestTheClaimOfAnEarlierReleaseKeepsItsIDAndBlocksNoOtherRefund(t *testing.T) {
+	s, e := newService(t)
+	e.add(record.JournalClient, "refund claimed", payment.Refund{TransactionID: "first", TransferID: "transfer of first", Tenant: "blue"})
+	if !find(t, s).Has("first") {
+		t.Error("the claimed refund is not listed")
+	}
+	for _, id := range []string{"second", "first"} {
+		if r, rejection, err := find(t, s).Reserve(t.Context(), dollar(id)); rejection != nil || err != nil || r.TransactionID != id {
+			t.Errorf("the refund %s is %+v: %+v, %v", id, r, rejection, err)
 		}
-		return other
-	}
-	first, retry, second := claim("first"), claim("first"), claim("second")
-	if first != nil || retry != nil || second == nil {
-		t.Fatal("only the first refund, and its retry, may claim the payment")
-	}
-	e.now = e.now.Add(2 * time.Minute)
-	if other := claim("second"); other != nil {
-		t.Fatalf("the claim of %s has not expired", other.TransactionID)
-	}
-	if _, rejection, err := find(t, s).Reserve(t.Context(), dollar("first")); rejection == nil || err != nil {
-		t.Errorf("the first refund started late, and was reserved beside the second: %v", err)
 	}
 }
 
 func TestAReversalMayBeARefundThatCannotBeRead(t *testing.T) {
-	s, _ := newService(t, true)
+	s, _ := newService(t)
 	book := find(t, s)
 	if _, rejection, err := book.Reserve(t.Context(), dollar("expired")); rejection != nil || err != nil {
 		t.Fatal(rejection, err)

@@ -13,30 +13,6 @@ import (
 	"github.com/payhub/payhub/internal/payment/lineage"
 )
 
-// Claim makes a refund the payment's only one, before the refund's flow starts. If another refund has not failed, it returns that one.
-func (b *Book) Claim(ctx context.Context, id string) (other *lineage.Draw, err error) {
-	willBeRejected := b.expired && payment.Refundable(b.Original) != nil // Its check needs no journal for that.
-	if willBeRejected || payment.LeavesInParts(b.Original) {
-		return nil, nil
-	}
-	err = b.update(ctx, func() error {
-		other = nil
-		if own := b.find(id); own != nil && !own.freed && own.Amount.IsPositive() {
-			return nil
-		}
-		l, err := b.recount(ctx, id)
-		if err != nil {
-			return err
-		}
-		if earlier := l.Without(id).Refunds(); len(earlier) > 0 {
-			other = &earlier[len(earlier)-1]
-			return nil
-		}
-		return b.put(ctx, entryClaimed, payment.Refund{TransactionID: id, TransferID: TransferID(b.tenant(), id), Tenant: b.tenant()})
-	})
-	return other, err
-}
-
 // Plan returns the reservation that [Book.Reserve] would make now, or why it could not.
 func (b *Book) Plan(ctx context.Context, wanted lineage.Request) (payment.Refund, *payment.Rejection, error) {
 	l, policy, err := b.Read(ctx)
@@ -77,7 +53,7 @@ func (b *Book) policy(ctx context.Context) (policy lineage.Policy, err error) {
 	}
 	owner, _ := tenants.Get(b.tenant())
 	payer := b.Original.Leg(payment.PayerLeg)
-	policy.PartialRefunds, policy.RailIsGone = owner.PartialRefunds, payer.OnRail() && !owner.MayRouteTo(payer.Rail)
+	policy.RailIsGone = payer.OnRail() && !owner.MayRouteTo(payer.Rail)
 	for _, l := range b.Original.Legs {
 		isOthersFee := l.Bearer != "" && l.Tenant != b.tenant()
 		if charger, _ := tenants.Get(l.Tenant); isOthersFee && !charger.Fees.Refundable {

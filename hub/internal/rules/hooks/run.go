@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
@@ -68,6 +69,10 @@ func Run(ctx context.Context, evaluate Evaluate, r contract.HookRequest) (contra
 func Digest(calls []contract.HookCall) string {
 	if len(calls) == 0 {
 		return ""
+	}
+	calls = slices.Clone(calls)
+	for i := range calls { // A node of the previous release does not know this field, and must get the same digest.
+		calls[i].MaxFee = money.FeeBound{}
 	}
 	text, _ := json.Marshal(calls) // they have only strings and booleans
 	sum := sha256.Sum256(text)
@@ -186,6 +191,9 @@ func setFee(call contract.HookCall, r result, amount contract.Amount, into *cont
 	total, err := money.Parse(amount.Value, amount.Currency)
 	if err == nil {
 		_, err = total.Add(fee) // the sum must be an amount too
+	}
+	if most := call.MaxFee.Of(total); err == nil && call.MaxFee.Percent > 0 && fee.Minor > most.Minor {
+		return fmt.Errorf("its fee is %s, and the tenant's fees.maxPercent and fees.maxFlat allow %s: %s", fee, most, money.FeeBoundHint(fee))
 	}
 	*into = contract.HookFee{Tenant: call.Tenant, Account: call.FeeAccount, Fee: contract.Amount{Value: fee.Decimal(), Currency: amount.Currency}}
 	if ofPayee || r.FeeBearer == "PAYEE" {

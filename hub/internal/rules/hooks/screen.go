@@ -1,6 +1,7 @@
 package hooks
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/json"
@@ -29,7 +30,7 @@ func Require(terms payment.Terms, bound []contract.HookCall) (calls []contract.H
 		case terms.LeavesEscrow() && call.Tenant == terms.Owner():
 			continue
 		default:
-			checks.FeeHooks, call.QuotedFee = true, terms.QuotedFee
+			checks.FeeHooks, call.QuotedFee = true, cmp.Or(terms.QuotedFee, call.QuotedFee)
 		}
 		calls, checks.Hooks = append(calls, call), true
 	}

@@ -58,6 +58,8 @@ type Parties struct {
 	Currency string
 	// Legs is true if the hub executes the payment's legs.
 	Legs bool
+	// Refund is true if the payment gives another one back.
+	Refund bool
 }
 
 // Bind adds the notification hooks to a start as its companions, and returns the hooks that the payment has to pass.
@@ -76,6 +78,10 @@ func Bind(once *sdk.Once, parties Parties) (calls []contract.HookCall) {
 				t = parties.Payee
 			}
 			call.FeeAccount, call.Rounding, call.Legs = t.FeeAccount(parties.Currency), string(t.Fees.Rounding), parties.Legs
+			call.MaxFee = t.Fees.Bound(parties.Currency)
+			if parties.Refund && !t.ChargesRefunds(call.Role) { // The hook still runs, because it may have limits.
+				call.QuotedFee = "0"
+			}
 		}
 		calls = append(calls, call)
 	}

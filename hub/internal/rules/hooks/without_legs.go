@@ -46,7 +46,7 @@ func Attach(tenants *tenant.Directory, once sdk.Once) (_ sdk.Once, calls []contr
 		payee, _ = tenants.Get(terms.PayeeTenant)
 	}
 	currency := cmp.Or(terms.PayerCurrency, terms.Amount.Currency) // the hooks of a conversion see what the payer pays
-	calls = Bind(&once, Parties{Payer: payer, Payee: payee, Owner: terms.Owner(), Currency: currency})
+	calls = Bind(&once, Parties{Payer: payer, Payee: payee, Owner: terms.Owner(), Currency: currency, Refund: terms.RefundOf != ""})
 	if len(calls) == 0 {
 		return once, nil, nil
 	}

@@ -30,9 +30,8 @@ var adjustable = []string{"engine.data", "grpc.listen", "http.listen", "manageme
 // Defaults returns the demo's settings by key.
 func (d *Demo) Defaults() map[string]any {
 	d.tenant = object{
-		"id":             greenbank,
-		"partialRefunds": true,
-		"hooks":          object{"payer": object{"fees": object{"decision": "demo-tariff"}}},
+		"id":    greenbank,
+		"hooks": object{"payer": object{"fees": object{"decision": "demo-tariff"}}},
 		"rails": []any{
 			d.rail(wallets, "simulated"), d.rail(suppliers, "simulated"), d.rail(bank, "simulated-bank"),
 			d.rail(manualRail, "simulated", "dev"), // The key is in the manual.

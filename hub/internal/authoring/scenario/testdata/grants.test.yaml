@@ -2,7 +2,6 @@ settings: init
 tenants:
   greenbank:
     flows: {payment-transfer: granted}
-    partialRefunds: true
     escrowAccounts: [escrow]
     accountAttributes: [tier]
     accounts:

@@ -16,6 +16,7 @@ cases:
     expect: {state: COMMITTED, fee: 0.25 USD, balances: {007: 0.25, green-1: 989.75}}
 
   - name: a fee may be a string
+    tenants: {greenbank: {fees: {maxFlat: {USD: "10"}}}}
     mocks: {service: {complete: {fee: "10.0"}}}
     expect: {state: COMMITTED, balances: {007: 10}}
 

@@ -19,6 +19,10 @@ cases:
     mocks: {rates: {complete: {feeRate: 0, share: "0.50"}}}
     expect: {state: COMMITTED, variables: {raw: null}, legs: {payer: {}, payee: {amount: 10}, split: {}}}
 
+  - name: a fee of 150 % exceeds the default bound
+    mocks: {rates: {response: {body: {percent: 150, share: 2}}}}
+    expect: {state: ABORTED, code: INVALID_LEG, balances: {green-1: 1000}}
+
   - name: a split of the whole amount replaces the payee
     mocks: {rates: {response: {body: {percent: 0, share: 10.50}}}}
     expect: {state: COMMITTED, legs: {payer: {}, payee: {amount: 10.50}}, balances: {blue-1: 0}}
@@ -42,6 +46,15 @@ cases:
       state: COMMITTED
       legs: {payer: {amount: 10 USD}, sold: {amount: 10 USD}, bought: {amount: 9 EUR}, payee: {amount: 9 EUR}}
       balances: {green-1: 990, usd: 10, eur: 91, blue-eur: 9}
+
+  - name: a rate that is 100 times too high moves nothing
+    payment: {amount: 1 USD}
+    variables: {customData: {rate: 90}}
+    expect: {incident: checks.exchangeRates, balances: {green-1: 1000, eur: 100}}
+
+  - name: a tenant without bands makes no exchange
+    tenants: {greenbank: {checks: {exchangeRates: []}}}
+    expect: {incident: checks.exchangeRates, balances: {green-1: 1000, eur: 100}}
 
   - name: a rejection that nothing catches leaves the hold open
     mocks: {payee.credit: {reject: ACCOUNT_CLOSED}}

@@ -44,7 +44,8 @@ type Refunds interface {
 	// RefundOf finds the last refund of a payment, or returns [sdk.ErrNotFound].
 	RefundOf(ctx context.Context, tenant, original string) (string, contract.Status, error)
 	RefundStatus(ctx context.Context, tenant, id string) (contract.Status, error)
-	AllowsPartialRefunds(tenant string) bool
+	// EqualRefund returns the id of a refund of the payment that another one of this amount may repeat, or "".
+	EqualRefund(ctx context.Context, tenant, original string, amount money.Amount) (string, error)
 }
 
 // All returns the declarations.

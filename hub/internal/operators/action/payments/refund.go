@@ -65,20 +65,46 @@ func (k *Kinds) planRefund(ctx context.Context, _ action.Caller, r RefundOrder) 
 		}
 		target = contract.ActionTarget{TransactionID: t.TransactionID, Tenant: t.PayeeTenant, Instance: t.InstanceKey, Despite: r.Despite}
 	}
+	equal, err := k.equalRefund(ctx, target, r.Amount)
 	return action.Plan{
 		Reason: cmp.Or(r.Reason, r.Comment), Targets: []contract.ActionTarget{target}, Details: contract.ActionDetails{Amount: r.Amount},
-		Approval: r.Despite != "",
-	}, nil
+		Approval: r.Despite != "" || equal != "",
+	}, err
+}
+
+// equalRefund returns the id of an earlier refund that a partial one may repeat by mistake, or "". A command that runs twice has two
+// keys, and both parts may fit into the payment.
+func (k *Kinds) equalRefund(ctx context.Context, t contract.ActionTarget, part *contract.Amount) (string, error) {
+	if part == nil || k.Refunds == nil {
+		return "", nil
+	}
+	amount, err := parseAmount(*part)
+	if err != nil {
+		return "", err
+	}
+	return k.Refunds.EqualRefund(ctx, t.Tenant, t.TransactionID, amount)
 }
 
 func (k *Kinds) refundEffect(ctx context.Context, a contract.OperatorAction) (action.Effect, error) {
+	e, err := k.describeRefund(ctx, a)
+	if err != nil {
+		return e, err
+	}
+	equal, err := k.equalRefund(ctx, a.Targets[0], a.Amount)
+	if equal != "" && equal != a.Targets[0].Despite {
+		e.Warn(contract.EffectWarning{Code: "repeated-refund", TransactionID: equal}, "; it may repeat the refund %s", equal)
+	}
+	return e, err
+}
+
+func (k *Kinds) describeRefund(ctx context.Context, a contract.OperatorAction) (action.Effect, error) {
 	target := a.Targets[0]
 	if target.Instance == 0 {
 		return schemeRefundEffect(target.Tenant, a.Amount)
 	}
 	t, err := OfInstance(ctx, k.Store, target.Instance)
 	if err == nil && a.Reference == "" {
-		err = k.refundable(ctx, t, a.Amount, target.Despite)
+		err = k.refundable(ctx, t, a.Amount)
 	}
 	if err != nil {
 		return action.Effect{}, err
@@ -145,7 +171,7 @@ func schemeRefundEffect(tenant string, part *contract.Amount) (action.Effect, er
 }
 
 // refundable says why a payment cannot be refunded. The refund's flow checks it again.
-func (k *Kinds) refundable(ctx context.Context, t ops.Transfer, amount *contract.Amount, despite string) error {
+func (k *Kinds) refundable(ctx context.Context, t ops.Transfer, amount *contract.Amount) error {
 	if k.Refunds == nil {
 		return action.Unsupported("configure hub.tenants", "this hub has no tenants, so it cannot refund")
 	}
@@ -173,8 +199,7 @@ func (k *Kinds) refundable(ctx context.Context, t ops.Transfer, amount *contract
 				"the payment is %s %s, and the refund is %s %s", t.Amount, t.Currency, amount.Value, amount.Currency)
 		}
 	}
-	leavesInParts := t.Payment != nil && payment.LeavesInParts(t.Payment)
-	if leavesInParts || k.Refunds.AllowsPartialRefunds(t.PayeeTenant) {
+	if amount != nil || t.Payment != nil { // The lineage of a payment with legs has its remainder.
 		return nil
 	}
 	earlier, state, err := k.Refunds.RefundOf(ctx, t.PayeeTenant, t.TransactionID)
@@ -185,11 +210,8 @@ func (k *Kinds) refundable(ctx context.Context, t ops.Transfer, amount *contract
 		return err
 	case state.State == contract.Aborted:
 		return nil
-	case state.State == contract.InDoubt && earlier == despite: // The waiver has its own check.
-		return nil
 	}
-	return action.Conflict("a payment has one refund unless its tenant sets partialRefunds; if the rail has returned it, refund that return",
-		"the payment already has a refund: %s is %s", earlier, state.State)
+	return action.Conflict("name the amount that is left", "the payment already has a refund: %s is %s", earlier, state.State)
 }
 
 // refund starts the refund, or finds it, and waits for its end.
@@ -206,7 +228,7 @@ func (k *Kinds) refund(
 	}
 	id, err := k.startRefund(auth.WithOperator(ctx, a.By), a, t)
 	if errors.Is(err, sdk.ErrKeyReused) {
-		return action.Failed("the payment already has another refund"), nil
+		return action.Failed("the action's id belongs to another refund"), nil
 	}
 	if err != nil {
 		return contract.ActionItem{}, err

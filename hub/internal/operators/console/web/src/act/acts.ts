@@ -97,7 +97,7 @@ export const decide = (x: Transfer, operation = pendingOperation(x)): Act => ({
 
 export const refund = (x: Transfer, record: PaymentRecord): Act => ({
   title: 'act.refund.title', subject: money(x), button: 'act.refund', path: `/api/v1/transfers/${enc(idOf(x))}/refund`,
-  fields: [{ name: 'amount', label: 'act.refund.amount', kind: 'text', initial: record.refundable, hint: record.partialRefunds ? 'act.refund.hint.partial' : 'act.refund.hint', needed: true }],
+  fields: [{ name: 'amount', label: 'act.refund.amount', kind: 'text', initial: record.refundable, hint: 'act.refund.hint', needed: true }],
   body: v => (v.amount === x.amount ? {} : { amount: { amount: v.amount, currency: x.currency } }),
   command: v => ['payment', 'refund', idOf(x), ...(v.amount === x.amount ? [] : options({ amount: v.amount, currency: x.currency }))],
 });

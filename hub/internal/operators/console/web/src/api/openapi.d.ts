@@ -1145,7 +1145,7 @@ export interface paths {
         put?: never;
         /**
          * Refund a payment
-         * @description A separate payment from the payee's tenant, up to the amount paid. A payment has one refund unless that tenant sets partialRefunds.
+         * @description A separate payment from the payee's tenant, up to the amount paid. A part that equals an earlier refund needs an approval.
          */
         post: operations["refundTransfer"];
         delete?: never;
@@ -3286,7 +3286,7 @@ export interface components {
             refunded?: string;
             /** @description the most that a new refund may return; absent if no refund is possible */
             refundable?: string;
-            /** @description the payee's tenant allows several refunds */
+            /** @description true for every payment, and false for a request */
             partialRefunds: boolean;
             callbacks: {
                 processInstanceKey: components["schemas"]["Key"];

@@ -119,6 +119,7 @@ export const correctionsEn = {
   'warning.step-left-open': 'An abandoned step may have taken effect',
   'warning.steps-run-again': 'Steps that move money run again',
   'warning.unchecked-postings': 'Entries are written without a check of funds or blocks',
+  'warning.repeated-refund': 'This may repeat an earlier refund',
   'warning.unconfirmed-refund': 'An earlier refund may still be paid, and the payer would then get the money twice',
   'warning.unconfirmed-success': 'Only an operator has declared the payment paid',
   'warning.unrepairable': 'Some entries cannot be repaired, and keep the ledger stopped',

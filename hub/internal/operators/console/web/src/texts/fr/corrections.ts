@@ -120,6 +120,7 @@ export const correctionsFr: Record<keyof typeof correctionsEn, string> = {
   'warning.step-left-open': 'Une étape abandonnée a peut-être pris effet',
   'warning.steps-run-again': 'Des étapes qui déplacent des fonds sont réexécutées',
   'warning.unchecked-postings': 'Des écritures sont passées sans contrôle des fonds ni des blocages',
+  'warning.repeated-refund': 'Cela répète peut-être un remboursement antérieur',
   'warning.unconfirmed-refund': 'Un remboursement antérieur a peut-être été payé',
   'warning.unconfirmed-success': 'Seul un opérateur a déclaré le paiement payé',
   'warning.unrepairable': 'Des écritures sont irréparables, et le grand livre reste arrêté',

@@ -1,0 +1,2 @@
+hub:
+  tenants: [{id: greenbank}, {id: bluebank}]
