@@ -132,10 +132,10 @@ func startHub(t *testing.T, cases []actionCase, fourEyes string) *hub {
 }
 
 // start exports the commands that create actions, because only they have the request hash.
-func (h *hub) start(data string, flags ...string) {
+func (h *hub) start(data string) {
 	h.exports = h.test.TempDir()
 	const exporter = "[{kind: file, dir: %q, mask: false, filter: {records: [command], include: [CREATED_ONCE]}}]"
-	flags = append(flags, "--exporters", fmt.Sprintf(exporter, h.exports))
+	flags := []string{"--exporters", fmt.Sprintf(exporter, h.exports)}
 	h.Process = dev.Start(h.test, data, append(flags, h.flags...)...)
 }
 
@@ -332,7 +332,8 @@ func (s *scene) restore() {
 	h.End(syscall.SIGTERM)
 	old, data := h.Data, h.test.TempDir()
 	s.command("backup", "restore", "--from", h.backups, "--backup", strconv.Itoa(h.lastBackup), "--data", data, "--old-data", old)
-	h.start(data, "--operations.previousStore", filepath.Join(old, "operations.db"))
+	dev.KeepPreviousStore(s, old, data)
+	h.start(data)
 	catchUp()
 }
 

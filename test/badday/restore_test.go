@@ -8,6 +8,7 @@ import (
 
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
+	"github.com/payhub/payhub/test/payments/dev"
 )
 
 // The backup is half a minute old when the hub is lost, and callers go on throughout.
@@ -30,7 +31,7 @@ func TestARestoreUnderLoad(t *testing.T) {
 				h.command("backup", "restore", "--from", backups, "--backup", "1", "--data", h.data, "--old-data", old)
 				h.command("operations", "rebuild", stream, "--data", old, "--from", backups, "--backup", "1",
 					"--store", filepath.Join(h.data, "operations.db"))
-				h.flags = append(h.flags, "--operations.previousStore", filepath.Join(old, "operations.db"))
+				dev.KeepPreviousStore(t, old, h.data)
 			})
 			time.Sleep(10 * second)
 			must(t, d.act("/recovery", ""))

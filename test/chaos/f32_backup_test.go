@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/payhub/payhub/internal/sim/chaos/bank"
 	"github.com/payhub/payhub/internal/sim/chaos/history"
 	"github.com/payhub/payhub/internal/sim/chaos/judge"
 	"github.com/payhub/payhub/internal/sim/chaos/work"
@@ -20,7 +21,10 @@ import (
 func TestF32Backup(t *testing.T) {
 	onlyLong(t)
 	store := t.TempDir()
-	a := enter(t, form{settings: map[string]string{"backup.store": store}})
+	a := enter(t, form{settings: map[string]string{
+		"backup.store": store, "backup.interval": "0s", "backup.archive": "none", "backup.recipients": "[]",
+		"hub.tenants": fmt.Sprintf("[{id: %s, %s}, {id: %s, %[2]s}]", bank.PayerTenant, "accountSystem: {kind: ledger}", bank.PayeeTenant),
+	}})
 	a.serves("/actuator/backupRuntime")
 	a.calm(2 * time.Second)
 	completed, last, began := 0, 0, time.Time{} // the last one that was completed, and when it began

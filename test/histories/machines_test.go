@@ -289,7 +289,7 @@ func (w *world) replayArchive(lose string) {
 		}
 		replay = append(replay, "--accept-loss")
 	}
-	h.run("", append(replay, "--store", filepath.Join(h.data, "operations.db"), "--tail", h.path("previous.db"))...)
+	h.run("", append(replay, "--store", filepath.Join(h.data, "operations.db"))...)
 	h.run("", "backup", "restore", "--from", h.path("backups"), "--data", h.data, "--replace")
 	w.backups++ // The replay has taken a number.
 }
@@ -298,7 +298,7 @@ func (w *world) restoreBackup() {
 	h := w.hub
 	from := []string{"--from", h.path("backups"), "--backup", strconv.Itoa(w.backups)}
 	old := h.data
-	h.data, w.previousStore = h.path(fmt.Sprint("data-", w.backups)), filepath.Join(old, "tail.db")
+	h.data = h.path(fmt.Sprint("data-", w.backups))
 	h.run("", append([]string{"backup", "restore", "--data", h.data, "--old-data", old}, from...)...)
 	for _, file := range []string{"operations.db", "operations.db-wal"} {
 		if err := os.Rename(filepath.Join(old, file), filepath.Join(h.data, file)); !errors.Is(err, fs.ErrNotExist) {
@@ -306,7 +306,7 @@ func (w *world) restoreBackup() {
 		}
 	}
 	store := filepath.Join(h.data, "operations.db")
-	h.run("", append([]string{"operations", "rewind", "--without-stream", "--store", store, "--tail", w.previousStore}, from...)...)
+	h.run("", append([]string{"operations", "rewind", "--without-stream", "--store", store}, from...)...)
 }
 
 // rename gives the rail another id. The operator first books its statements, which the new id does not cover.

@@ -194,11 +194,10 @@ type world struct {
 // restoring is the state of the backups.
 type restoring struct {
 	// backups counts them, and canRestore is true while the latest one has not been restored.
-	backups       int
-	canRestore    bool
-	restores      int
-	previousStore string
-	archive       archiveState
+	backups    int
+	canRestore bool
+	restores   int
+	archive    archiveState
 }
 
 // reconciling is the state of the statements.
@@ -289,13 +288,10 @@ func (w *world) flags() []string {
 	}
 	if w.isInit() {
 		flags = append(flags, "--operations.fourEyes", "refund,decide,settle,approve-batch,cancel,retry,recover",
-			"--backup.archive", "log", "--operations.previousStore", w.hub.path("previous.db"))
+			"--backup.archive", "log")
 	}
 	if at := w.hub.gossip; at != "" {
 		flags = append(flags, "--engine.initialContactPoints", "["+at+"]", "--gossip-listen", at, "--node-listen", "127.0.0.1:0")
-	}
-	if w.previousStore != "" {
-		flags = append(flags, "--operations.previousStore", w.previousStore)
 	}
 	return slices.Concat(flags, ofScheme)
 }

@@ -50,7 +50,7 @@ func TestAnOutageOfTheBackupStoreIsReportedByTheDoctorAndTheReplay(t *testing.T)
 			t.Fatal(err)
 		}
 
-		a.expectFailure("the operations store has later records", a.replay("--dry-run", "--tail", "")...)
+		a.expectFailure("the operations store has later records", a.replay("--dry-run")...)
 		a.expectFailure("--accept-loss", a.replay()...)
 		a.run(a.replay("--accept-loss")...)
 		a.restoreAndRecover("payments: 1 recreated")

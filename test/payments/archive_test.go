@@ -25,10 +25,10 @@ import (
 // archived is a hub of three partitions with an encrypted archive.
 type archived struct {
 	*dev.Process
-	t                       *testing.T
-	backups, identity, tail string
-	publicKey               string
-	flags                   []string
+	t                 *testing.T
+	backups, identity string
+	publicKey         string
+	flags             []string
 }
 
 // startArchived starts a hub, and takes a backup that has one payment.
@@ -42,7 +42,7 @@ func startArchived(t *testing.T, flags ...string) *archived {
 func launchArchived(t *testing.T, flags ...string) *archived {
 	key, err := age.GenerateX25519Identity()
 	dir := t.TempDir()
-	a := &archived{t: t, backups: t.TempDir(), identity: filepath.Join(dir, "key.txt"), tail: filepath.Join(dir, "previous.db")}
+	a := &archived{t: t, backups: t.TempDir(), identity: filepath.Join(dir, "key.txt")}
 	if err == nil {
 		err = os.WriteFile(a.identity, []byte(key.String()), 0o600)
 	}
@@ -51,7 +51,6 @@ func launchArchived(t *testing.T, flags ...string) *archived {
 	}
 	a.flags = []string{
 		"--engine.partitions", "3", "--backup.store", a.backups, "--backup.archive", "log", "--backup.recipients", key.Recipient().String(),
-		"--operations.previousStore", a.tail,
 	}
 	a.flags = append(a.flags, flags...)
 	a.Process = dev.Start(t, "", a.flags...)
@@ -78,7 +77,7 @@ func (a *archived) run(args ...string) string {
 func (a *archived) replay(flags ...string) []string {
 	return append([]string{
 		"backup", "replay", "--from", a.backups, "--identity", a.identity, "--public-key", a.publicKey,
-		"--store", filepath.Join(a.Data, "operations.db"), "--tail", a.tail,
+		"--store", filepath.Join(a.Data, "operations.db"),
 	}, flags...)
 }
 
@@ -164,7 +163,8 @@ func TestARestoreFromTheArchiveContinuesWhatFollowedTheBackup(t *testing.T) {
 		before := a.v1("/payments/" + paid)
 		a.stop()
 
-		a.expectFailure("swapped", a.replay("--dry-run", "--store", a.tail, "--tail", filepath.Join(a.Data, "operations.db"))...)
+		store, tail := filepath.Join(a.Data, "operations.db"), filepath.Join(a.Data, "previous.db")
+		a.expectFailure("swapped", a.replay("--dry-run", "--store", tail, "--tail", store)...)
 		a.expectFailure("--tail", a.replay("--tail", filepath.Join(t.TempDir(), "no", "folder"))...)
 		a.expectFailure("not the result of a replay", "backup", "restore", "--from", a.backups, "--data", t.TempDir())
 		a.run(a.replay()...)

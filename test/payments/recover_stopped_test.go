@@ -123,12 +123,15 @@ func TestEarlierPaymentsAreNotRefundedBeforeTheRecovery(t *testing.T) {
 
 		p = d.restore(p)
 		time.Sleep(time.Second)
-		payWithLegs(t, p, "lost", "10.00") // its caller's retry gives it a new journal
+		for _, key := range []string{"lost", "new"} {
+			if got := p.Post(key, dev.TransferBody("10.00", "USD")); got.Status != http.StatusServiceUnavailable {
+				t.Errorf("the payment %q gets %+v", key, got)
+			}
+		}
 		for _, id := range []string{early, lost} {
 			p.Ask(http.MethodPost, "/channel/transfer/"+id+"/refund", `{"amount":{"amount":"7.00","currency":"USD"}}`,
 				"Platform-TenantId: "+dev.PayeeBank, "X-CorrelationID: second of "+id, "Content-Type: application/json")
 		}
-		expectRefund(t, p, payWithLegs(t, p, "new", "3.00"), "of the new one", "3.00", "COMMITTED")
 		time.Sleep(5 * time.Second)
 		expectMoneyNow(t, p, money(5600))
 		d.recover(p, 0)
@@ -150,7 +153,7 @@ func TestARejectedRefundThatIsRepeatedBeforeTheRecoveryStaysRejected(t *testing.
 		p = d.restore(p)
 		repeat := p.Ask(http.MethodPost, "/channel/transfer/"+id+"/refund", `{"amount":{"amount":"11.00","currency":"USD"}}`,
 			"Platform-TenantId: "+dev.PayeeBank, "X-CorrelationID: too much", "Content-Type: application/json")
-		if repeat.Status != http.StatusOK {
+		if repeat.Status != http.StatusServiceUnavailable {
 			t.Fatalf("the repeat gives %d %s", repeat.Status, repeat.Body)
 		}
 		d.recover(p, 0)
@@ -181,10 +184,7 @@ func TestRestoredWorkWaitsForAnApprovedAction(t *testing.T) {
 			d, p := startDelaying(t, "prepare")
 			id := p.Begin("restored", dev.TransferBody("1.00", "USD"))
 			d.backUp(p)
-			settings := []string{
-				"--hub.tenants", delayingTenants, "--operations.fourEyes", "[refund]",
-				"--operations.previousStore", filepath.Join(p.Data, "operations.db"),
-			}
+			settings := []string{"--hub.tenants", delayingTenants, "--operations.fourEyes", "[refund]"}
 			p = d.restore(p, settings...)
 			time.Sleep(time.Second)
 			_, requested, errs := p.Command(append([]string{"backup", "recover", "--reason", "a fire", "--by", "bob", "-o", "json"}, flags...)...)

@@ -19,7 +19,6 @@ type disaster struct {
 	t       *testing.T
 	backups string
 	taken   time.Time
-	oldData string
 }
 
 func (d *disaster) backUp(p *dev.Process) {
@@ -32,11 +31,11 @@ func (d *disaster) backUp(p *dev.Process) {
 func (d *disaster) restore(p *dev.Process, flags ...string) *dev.Process {
 	time.Sleep(time.Second) // the operations store catches up
 	p.End(syscall.SIGTERM)
-	d.oldData = p.Data
 	data := d.t.TempDir()
 	if r := dev.Run(d.t, nil, "backup", "restore", "--from", d.backups, "--backup", "7", "--data", data, "--old-data", p.Data); r.Code != 0 {
 		d.t.Fatalf("%+v", r)
 	}
+	dev.KeepPreviousStore(d.t, p.Data, data)
 	return dev.Start(d.t, data, flags...)
 }
 
@@ -52,7 +51,7 @@ type recoveryReport struct {
 
 func (d *disaster) recover(p *dev.Process, code int) (report recoveryReport) {
 	d.t.Helper()
-	r := dev.Run(d.t, nil, "backup", "recover", "--store", filepath.Join(d.oldData, "operations.db"), "--since", d.taken.Format(time.RFC3339),
+	r := dev.Run(d.t, nil, "backup", "recover", "--store", filepath.Join(p.Data, "previous.db"), "--since", d.taken.Format(time.RFC3339),
 		"--address", p.Addresses.GRPC, "-o", "json")
 	if err := json.Unmarshal([]byte(r.Out), &report); err != nil || r.Code != code {
 		d.t.Fatalf("%v: %+v", err, r)

@@ -53,8 +53,13 @@ func (r *rewinder) fail(tail string) []string {
 	}
 }
 
+// start starts the restored hub, whose previous store is a link to a tail.
 func (r *rewinder) start(tail string) {
-	r.Process = dev.Start(r.t, filepath.Dir(r.store), append(r.flags, "--operations.previousStore", tail)...)
+	data := filepath.Dir(r.store)
+	if err := os.Symlink(tail, filepath.Join(data, "previous.db")); err != nil {
+		r.t.Fatal(err)
+	}
+	r.Process = dev.Start(r.t, data, r.flags...)
 }
 
 func (r *rewinder) get(path string) func() string {

@@ -177,12 +177,10 @@ func TestARecoveryBringsBackTheChangesOfWebhooks(t *testing.T) {
 		m.call("GET /v1/events", "", "", http.StatusOK, &page)
 
 		m.Process = d.restore(m.Process)
-		early := m.pay("before the recovery")
-		m.AwaitEnd(early)
 		time.Sleep(time.Second)
 		m.call("GET /v1/events?after="+page.Next, "", "", http.StatusGone, nil)
 		d.recover(m.Process, 0)
-		for missing := map[string]bool{lost: true, early: true}; len(missing) > 0; {
+		for missing := map[string]bool{lost: true, m.pay("after the recovery"): true}; len(missing) > 0; {
 			got := testkit.Receive(t, "a webhook", m.received)
 			if !missing[got.Data.ID] || !got.signedWith(m.webhook.Secret) {
 				t.Fatalf("got %s", got.body)

@@ -130,7 +130,7 @@ func TestOneNodeIsRestoredWithItsFiles(t *testing.T) {
 	s.exported(payments["after-the-backup"])
 	s.killAll()
 
-	const variables = "BACKUPS=backups DATA=data/node-0 STORE=$DATA/operations.db TAIL=$DATA/previous.db NODE=0 NODES=1 FACTOR=1\n"
+	const variables = "BACKUPS=backups DATA=data/node-0 STORE=$DATA/operations.db NODE=0 NODES=1 FACTOR=1\n"
 	s.sh("", variables+steps.replay+steps.restoreNode)
 	s.sh("", "mv data/node-0/ledger-bluebank.db .")
 	if _, err := s.try("", "timeout 120 ./start.sh 0"); err == nil ||

@@ -2,7 +2,6 @@ package rails
 
 import (
 	"fmt"
-	"path/filepath"
 	"syscall"
 	"testing"
 	"time"
@@ -47,7 +46,8 @@ func TestASecondRestoreKeepsTheIDThatTheBankKnows(t *testing.T) {
 		b.End(syscall.SIGTERM)
 		data := t.TempDir()
 		b.run("backup", "restore", "--from", backups, "--backup", "8", "--data", data, "--old-data", b.Data)
-		b.Process = dev.Start(t, data, "--operations.previousStore", filepath.Join(b.Data, "operations.db"), "--hub.tenants", b.tenants)
+		dev.KeepPreviousStore(t, b.Data, data)
+		b.Process = dev.Start(t, data, "--hub.tenants", b.tenants)
 		recoverAll(b.hub)
 		b.expectAt("/api/v1/submissions/greenbank/acme/"+b.awaitSubmission("IN_DOUBT"), `"formerId":"`+sent)
 	})

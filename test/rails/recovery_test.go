@@ -3,7 +3,6 @@ package rails
 import (
 	"fmt"
 	"net/http"
-	"path/filepath"
 	"strings"
 	"syscall"
 	"testing"
@@ -27,8 +26,8 @@ func restoreWith(h *hub, backups, tenants string, args ...string) {
 	h.End(syscall.SIGTERM)
 	old, data := h.Data, h.t.TempDir()
 	h.run("backup", "restore", "--from", backups, "--backup", "7", "--data", data, "--old-data", old)
-	args = append(args, "--operations.previousStore", filepath.Join(old, "operations.db"), "--hub.tenants", tenants)
-	h.Process = dev.Start(h.t, data, args...)
+	dev.KeepPreviousStore(h.t, old, data)
+	h.Process = dev.Start(h.t, data, append(args, "--hub.tenants", tenants)...)
 }
 
 func recoverAll(h *hub) { h.run("backup", "recover", "--reason", "a fire", "--watch") }

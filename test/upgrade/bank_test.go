@@ -33,7 +33,7 @@ func TestBankRoutesOfTheRelease(t *testing.T) {
 
 // startWithBank starts a hub with maker-checker and an archive, whose operators carry files to a bank.
 func (h *hub) startWithBank() {
-	h.start("--data", "bank", "--backup.store", "archive", "--backup.archive", "log", "--operations.previousStore", "tail.db",
+	h.start("--data", "bank", "--backup.store", "archive", "--backup.archive", "log",
 		"--operations.fourEyes", "[refund, recover]", "--operations.approvalTime", century, "--hub.callbackProxy", h.useRail("done").proxy,
 		"--hub.tenants", fmt.Sprintf("[{id: greenbank, %s, %s}, bluebank]", patient, portalRail))
 }
@@ -120,7 +120,7 @@ func (h *hub) loseStore() {
 // restoreFromArchive replaces the engine's state by that of the backup and the archive.
 func (h *hub) restoreFromArchive() {
 	key := h.run("audit", "key", "--data", "bank")
-	h.run("backup", "replay", "--from", "archive", "--public-key", key, "--store", "bank/operations.db", "--tail", "tail.db")
+	h.run("backup", "replay", "--from", "archive", "--public-key", key, "--store", "bank/operations.db")
 	h.run("backup", "restore", "--from", "archive", "--data", "bank", "--replace")
 }
 

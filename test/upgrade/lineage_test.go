@@ -29,7 +29,7 @@ const escrowSetting = ", escrowAccounts: [escrow], flows: {payment-transfer: esc
 
 // startWithLineage starts a hub with maker-checker and a backup store. greenbank's further settings begin with a comma.
 func (h *hub) startWithLineage(greenbank string, args ...string) {
-	h.start(append(args, "--data", "lineage", "--backup.store", "chain", "--operations.previousStore", "lineage-tail.db",
+	h.start(append(args, "--data", "lineage", "--backup.store", "chain",
 		"--operations.fourEyes", "[refund, recover]", "--operations.approvalTime", century,
 		"--hub.tenants", fmt.Sprintf("[{id: greenbank, %s, %s%s}, bluebank]", patient, railSetting, greenbank))...)
 }
@@ -111,8 +111,7 @@ func (h *hub) checkChain(l lineage) {
 func (h *hub) restoreFromChain(l lineage) {
 	h.checkChain(l)
 	last := fmt.Sprint(l.LastBackup)
-	h.run("operations", "rewind", "--without-stream", "--from", "chain", "--backup", last,
-		"--store", "lineage/operations.db", "--tail", "lineage-tail.db")
+	h.run("operations", "rewind", "--without-stream", "--from", "chain", "--backup", last, "--store", "lineage/operations.db")
 	h.run("backup", "restore", "--from", "chain", "--backup", last, "--data", "lineage", "--replace")
 	h.finishLineage(l, h.recover)
 

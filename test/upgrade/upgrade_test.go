@@ -60,6 +60,7 @@ func testArchive(t *testing.T, format int) {
 			}
 			h.awaitGet("/api/v1/transfers/"+c.Payments["committed"], listed)
 			h.checkEnded(c)
+			h.run("backup", "recover", "--nothing", "--reason", "test", "--watch")
 			h.finishInstances(c)
 			h.awaitGet("/channel/transfer/"+h.pay("after-restore", "0.50"), "COMMITTED")
 		},

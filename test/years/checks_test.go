@@ -145,7 +145,7 @@ func (s *site) replayLine() string {
 
 // stores has the flags of a replay that name the node's operations stores.
 func (s *site) stores() string {
-	return fmt.Sprint("--store ", s.path("data/node-0/operations.db"), " --tail ", s.path("data/node-0/previous.db"))
+	return fmt.Sprint("--store ", s.path("data/node-0/operations.db"))
 }
 
 // loseAndRestore kills the node, deletes its engine and further files of its data folder, and follows the backup guide.

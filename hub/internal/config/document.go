@@ -61,6 +61,11 @@ func (d Document) String() string {
 	return string(text)
 }
 
+// HasTenant reports whether the document has an entry with an id.
+func (d Document) HasTenant(id string) bool {
+	return slices.ContainsFunc(d, func(entry any) bool { return idOf(entry) == id })
+}
+
 // Document returns the tenants' settings.
 func (l *Loaded) Document() Document {
 	d, _ := l.values[keyTenants].([]any)

@@ -6,7 +6,7 @@ import "errors"
 // because stored settings must never stop a node: its open payments finish, and only that tenant's new ones are refused.
 func (l *Loaded) findUnsafeTenants() {
 	for i, t := range l.Hub.Tenants {
-		if err := errors.Join(l.Outdated[t.ID], l.checkCounterparts(i)); err != nil {
+		if err := errors.Join(l.Outdated[t.ID], l.checkCounterparts(i), l.checkLedger(i)); err != nil {
 			l.Outdated[t.ID] = err
 		}
 	}

@@ -29,7 +29,7 @@ const ownStoresWait = 10 * time.Second
 // flows, so their deployment waits for this.
 func (d flowDeployer) awaitOwnStores(ctx context.Context) error {
 	p, store := d.process, d.store
-	checksArchive, checksStore := p.Backup.ArchivesLog(), store != nil && expectsRecovery(p.Operations)
+	checksArchive, checksStore := p.Backup.ArchivesLog(), store != nil
 	if !checksArchive && !checksStore {
 		return nil
 	}

@@ -48,7 +48,6 @@ func (x examiner) examine(ctx context.Context, cluster *backoffice.Cluster) back
 		}
 	}
 	f.OptionalActions = append(f.OptionalActions, auth.FurtherApprovals()...)
-	f.ExpectsRecovery = expectsRecovery(x.Operations)
 	x.readNode(&f, cluster)
 	f.Reported = append(f.Reported, setupFindings(x.process)...)
 	f.Reported = append(f.Reported, blindPulls(x)...)
@@ -117,7 +116,7 @@ func (x examiner) readLearned(ctx context.Context, f *doctor.Facts) error {
 
 func (x examiner) readRestore(ctx context.Context, f *doctor.Facts) error {
 	last, err := restored.Last(ctx, x.Client)
-	f.AwaitsRecovery, f.HasOtherLog = last.AwaitsRecovery, last.OtherLog.Active
+	f.AwaitsRecovery, f.HasOtherLog = last.AwaitsRecovery && !isPlainEngine(ctx, x.node, x.Client), last.OtherLog.Active
 	return err
 }
 

@@ -59,7 +59,7 @@ func startGateway(p process, router gateway.Router, store *ops.Store, clock *dev
 	n, l := p.node, p.listeners
 	// Metrics come before access control, so that rejected calls are counted.
 	options := slices.Concat([]grpc.ServerOption{grpc.NumStreamWorkers(streamWorkers)}, n.telemetry.GRPCOptions(), l.access.GRPCOptions())
-	workers, stores := &workerBarrier{}, newStoreComparison(p)
+	workers, stores := &workerBarrier{node: n}, newStoreComparison(p)
 	server, err := gateway.New(gateway.Config{
 		Router: router, Version: gatewayVersion, Options: options, CheckResource: checkBoundModels(n), CheckWorker: workers.check,
 		BeforeRestoreLookup: stores.await,
@@ -81,9 +81,7 @@ func startGateway(p process, router gateway.Router, store *ops.Store, clock *dev
 		return nil, startFailure(err)
 	}
 	n.onStop("client of the gateway", func(context.Context) error { return client.Close() })
-	if expectsRecovery(n.Operations) {
-		workers.barrier = restored.NewBarrier(client)
-	}
+	workers.client, workers.barrier = client, restored.NewBarrier(client)
 	stores.start(client)
 	listener := l.bound[listenGRPC]
 	go func() {

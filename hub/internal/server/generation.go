@@ -151,7 +151,7 @@ func (s *generations) dormantView(ctx context.Context, applied config.Document) 
 	}
 	p.Loaded, p.options.ConfigFile = loaded, ""
 	addDevRail(p.node, p.Hub.Tenants)
-	return p, errors.Join(rejoinScheme(s.root, p.Hub.Tenants), checkLedgerFiles(loaded), checkRestoredLedgers(loaded, p.dev))
+	return p, errors.Join(rejoinScheme(s.root, p.Hub.Tenants), checkLedgerFiles(loaded))
 }
 
 // readSecret remembers the value, so that it can be removed from errors.
@@ -166,6 +166,9 @@ func (s *generations) readSecret(ctx context.Context, name string) (string, erro
 // build returns a dormant generation. The caller swaps it in or discards it.
 func (s *generations) build(ctx context.Context, applied config.Document) (*generation, error) {
 	p, err := s.dormantView(ctx, applied)
+	if err == nil && applied != nil {
+		err = s.follower.checkStoredLedgers(ctx, p.Loaded)
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -39,15 +39,13 @@ func sweepObservedPayments(h *Host, store *ops.Store) {
 
 // awaitRecovery keeps a restored flow without legs from paying through a connector, because it may have been cancelled after the backup.
 func awaitRecovery(h *Host, handlers []sdk.Handler) []sdk.Handler {
-	barrier, expectsRecovery := restored.NewBarrier(h.Client), expectsRecovery(h.Operations)
+	barrier := restored.NewBarrier(h.Client)
 	check := func(ctx context.Context, instance int64) error {
 		if barrier.Check(ctx, time.Time{}) == nil {
 			return nil
 		}
 		view, err := h.Client.LookupInstance(ctx, instance)
-		// Only an instance with an idempotency key has an age. Where no recovery follows, the others would wait for ever.
-		mayWait := view.CreatedAt.UnixMilli() > 0 || expectsRecovery
-		if err == nil && mayWait {
+		if err == nil { // Only an instance with an idempotency key has an age, so all others wait.
 			err = barrier.Check(ctx, view.CreatedAt)
 		}
 		if err != nil && !sdk.IsBusy(err) {

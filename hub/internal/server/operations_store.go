@@ -2,7 +2,6 @@ package server
 
 import (
 	"context"
-	"path/filepath"
 
 	"github.com/payhub/payhub/engine/export"
 	enginenode "github.com/payhub/payhub/engine/node"
@@ -18,7 +17,7 @@ func openStore(ctx context.Context, n *node) (*ops.Store, error) {
 	case address == "none", address == "sqlite" && !n.HasRole("engine"):
 		return nil, nil
 	case address == "sqlite":
-		address = filepath.Join(n.Engine.Data, "operations.db")
+		address = n.StoreAddress()
 		hint = "restore operations.db, or move it away: payments continue without it, and lists lack earlier ones"
 	}
 	store, err := ops.Open(ctx, address, ops.Retention(n.Operations.Retention), ops.Log(n.log), ops.Jobs(n.telemetry.Jobs))
@@ -40,7 +39,7 @@ func storeExporters(ctx context.Context, n *node, store *ops.Store) (_ []enginen
 	}
 	e := enginenode.Exporter{
 		ID: opsstore.ID, Accept: opsstore.UsesFromLog, New: func() export.Exporter { return opsstore.New(store) },
-		BusyFlushInterval: opsstore.BusyFlushInterval, IsWitness: expectsRecovery(n.Operations),
+		BusyFlushInterval: opsstore.BusyFlushInterval, IsWitness: true,
 	}
 	if n.Operations.Store != "sqlite" {
 		e.BusyRecords = busyRecordsOnPostgres

@@ -105,7 +105,7 @@ func Run(ctx context.Context, o Options) error {
 	if err := checkLedgerFiles(o.Config); err != nil {
 		return err
 	}
-	if err := checkRestoredLedgers(o.Config, o.Dev != nil); err != nil {
+	if err := checkRestoredLedgers(ctx, o.Config, o.Dev != nil); err != nil {
 		return err
 	}
 	if o.Dev != nil && o.Dev.TemporaryDir != "" {

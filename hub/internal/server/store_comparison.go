@@ -32,7 +32,7 @@ func newStoreComparison(p process) *storeComparison {
 
 // mayHaveWitness reports whether a store can show that the engine went back. Only a node with the engine knows that none can.
 func mayHaveWitness(n *node) bool {
-	return n.Backup.ArchivesLog() || expectsRecovery(n.Operations) || !n.HasRole("engine")
+	return n.Backup.ArchivesLog() || n.Operations.Store != "none" || !n.HasRole("engine")
 }
 
 func (c *storeComparison) start(client *sdk.Client) {

@@ -10,9 +10,8 @@
 {{- $store := dig "operations" "store" "none" $config }}
 {{- if eq $store "sqlite" }}{{ $store = print $data "/operations.db" }}{{ end }}
 {{- if eq $store "none" }}{{ fail "a restore needs config.operations.store; for one in the Secret, write $(PAYHUB_OPERATIONS_STORE)" }}{{ end }}
-{{- $tail := dig "operations" "previousStore" "" $config | required "a restore needs config.operations.previousStore" }}
 {{- $replay := concat (list "backup" "replay") $archive (list "--work" $data) }}
-{{- $replay = concat $replay (list "--store" $store "--tail" $tail) .Values.restore.replayFlags }}
+{{- $replay = concat $replay (list "--store" $store) .Values.restore.replayFlags }}
 {{- $shape := list "--cluster-size" (toString $.Values.replicas) "--replication-factor" (dig "replicationFactor" 1 $config.engine | toString) }}
 {{- /* A pod would wait for a missing Secret without an error. Only a real cluster has the default service account. */}}
 {{- if lookup "v1" "ServiceAccount" .Release.Namespace "default" }}

@@ -23,7 +23,7 @@ func (b *backupClient) recoverCommand() *cobra.Command {
 	var action kit.ActionFlags
 	c := &cobra.Command{
 		Use: "recover", Short: "bring what happened since a backup into the restored cluster", Args: kit.NoArguments,
-		Long: "After a restore, earlier payments and batches wait for this action. It reads operations.previousStore, and brings back\n" +
+		Long: "After a restore, earlier payments and batches wait for this action. It reads the previous store, and brings back\n" +
 			"the payments, batches, refunds and cancellations that the backup lacks. Run it before callers reach the cluster. It can be repeated.",
 		Example: "  payhub backup recover --reason 'restored after the fire' --watch\n" +
 			"  payhub backup recover --nothing --reason 'the hub was stopped after the backup'",

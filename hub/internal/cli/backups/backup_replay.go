@@ -14,6 +14,7 @@ import (
 	"github.com/payhub/payhub/engine/backup"
 	"github.com/payhub/payhub/engine/export"
 	"github.com/payhub/payhub/hub/internal/cli/kit"
+	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/server/logarchive"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/platform/retry"
@@ -55,14 +56,14 @@ func (b *backupClient) replayCommand() *cobra.Command {
 		Long: "replay makes a new backup that ends where the archive ends, and takes the operations store to the same point. Run it once,\n" +
 			"after the old cluster has stopped, and then backup restore on each node. If it is interrupted, repeat it.",
 		Example: "  payhub backup replay --from /backups --identity backup-key.txt --public-key audit.pub \\\n" +
-			"    --store data/operations.db --tail data/previous.db",
+			"    --store data/operations.db",
 		RunE: func(c *cobra.Command, _ []string) error { return r.run(c) },
 	}
 	r.addFlags(c)
 	flags := c.Flags()
 	flags.Int64Var(&r.base, "backup", 0, "the backup to start from; default: the newest complete one")
 	flags.StringVar(&r.store, "store", "", "the cluster's operations store: the path of a SQLite file, or postgres://…; none if it has none")
-	flags.StringVar(&r.tail, "tail", "", "the store in operations.previousStore, which gets what the recovery reads")
+	flags.StringVar(&r.tail, "tail", "", "gets what the recovery reads; default: the previous store of --store, where the hub looks for it")
 	flags.StringVar(&r.to, "to", "", "write the new backup to this other store, while the cluster may be running")
 	flags.StringVar(&r.drill, "drill", "", "rehearse: restore one node into this new folder, for payhub server --drill; changes nothing else")
 	flags.StringVar(&r.work, "work", "", "a folder with room for the backup and the log after it; default: the temporary folder")
@@ -82,6 +83,9 @@ func (r *backupReplay) progress(format string, args ...any) {
 
 func (r *backupReplay) run(c *cobra.Command) error {
 	ctx := c.Context()
+	if r.tail == "" && !r.dryRun && r.store != "" && r.store != "none" {
+		r.tail = config.PreviousStoreOf(r.store)
+	}
 	if r.printsMembers {
 		return r.printMembers(c)
 	}
@@ -91,7 +95,7 @@ func (r *backupReplay) run(c *cobra.Command) error {
 		}
 	}
 	if !r.dryRun && r.store != "none" && (r.store == "" || r.tail == "" || r.store == r.tail) {
-		return kit.Usage(replayName, "--store and another store as --tail are needed", "see docs/guides/operate/backup.md")
+		return kit.Usage(replayName, "--store is needed, and must differ from --tail", "see docs/guides/operate/backup.md")
 	}
 	if err := r.checkStores(ctx); err != nil {
 		return err

@@ -40,7 +40,7 @@ func (r *backupReplay) checkStores(ctx context.Context) error {
 	onlyTailHasRecords := len(store.partitions) == 0 && len(tail.partitions) > 0 && !tail.isTail
 	if store.isTail || onlyTailHasRecords {
 		return kit.Usage(replayName, "--store and --tail seem to be swapped",
-			"--store is operations.store, and --tail is operations.previousStore")
+			"--store is operations.store, and --tail can be left out")
 	}
 	return nil
 }
@@ -168,7 +168,7 @@ func (m storeMove) prepareTail(ctx context.Context) (needsRewind bool, err error
 	}
 	if slices.ContainsFunc(overview.Partitions, func(p ops.PartitionProgress) bool { return p.Position > m.ends[p.Partition] }) {
 		return false, errors.New("the recovery of the last restore has not finished, and only --tail has what it needs. " +
-			"Name another, empty --tail, and recover from the earlier tail before the new one")
+			"Name another, empty --tail. Recover, move that tail to the place of the earlier one, and recover again")
 	}
 	return false, nil
 }

@@ -1,6 +1,7 @@
 package backups
 
 import (
+	"context"
 	"errors"
 	"fmt"
 
@@ -36,7 +37,7 @@ func (b *backupClient) checkRestore(c *cobra.Command, store backup.Store, r *res
 	if b.settings == nil {
 		return note, nil
 	}
-	err = checkStart(b.settings, note, *r)
+	err = checkStart(c.Context(), b.settings, note, *r)
 	// Without --members, the operator may change the settings afterwards, as the output of earlier releases has asked for.
 	if err != nil && len(r.target.Members) == 0 && !r.dryRun {
 		b.App.Warn("the node will not start with the settings of --config: " + err.Error())
@@ -46,13 +47,13 @@ func (b *backupClient) checkRestore(c *cobra.Command, store backup.Store, r *res
 }
 
 // checkStart returns why a node would reject the data folder that a restore makes.
-func checkStart(settings *config.Loaded, note backup.Note, r restoring) error {
+func checkStart(ctx context.Context, settings *config.Loaded, note backup.Note, r restoring) error {
 	e := settings.Engine
 	err := note.CheckSettings(backup.NodeSettings{
 		Data: r.target.Data, Zone: e.Zone, Node: e.NodeID, Size: e.ClusterSize, Factor: e.ReplicationFactor, Partitions: e.Partitions,
 	})
 	if r.oldData == "" {
-		err = errors.Join(err, server.CheckLedgerFiles(settings))
+		err = errors.Join(err, server.CheckLedgers(ctx, settings))
 	}
 	return err
 }

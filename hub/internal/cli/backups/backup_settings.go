@@ -3,7 +3,6 @@ package backups
 import (
 	"fmt"
 	"os"
-	"path/filepath"
 	"syscall"
 
 	"github.com/spf13/cobra"
@@ -47,7 +46,7 @@ func restoreFlags(c *config.Config, isRehearsal bool) map[string]any {
 	}
 	values["store"], values["tail"] = c.Operations.Store, c.Operations.PreviousStore
 	if c.Operations.Store == "sqlite" {
-		values["store"] = filepath.Join(c.Engine.Data, "operations.db")
+		values["store"] = c.StoreAddress()
 	}
 	return values
 }

@@ -1,6 +1,7 @@
 package backups
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/payhub/payhub/exporter/audit/verify"
 	"github.com/payhub/payhub/hub/internal/cli/kit"
+	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/operators/recovery"
 	"github.com/payhub/payhub/internal/ops"
 )
@@ -31,11 +33,11 @@ func operationsRewindCommand(a *kit.App) *cobra.Command {
 	}
 	r.addFlags(c)
 	c.Long += "\n\nThe store first gets the records that only the unmasked stream has. What followed the backup then moves to --tail,\n" +
-		"for operations.previousStore. If the command is interrupted, repeat it with the same flags."
+		"which the recovery reads. If the command is interrupted, repeat it with the same flags."
 	c.Flags().BoolVar(&r.withoutStream, "without-stream", false, "trust that the store was not behind when the cluster stopped")
 	c.Flags().BoolVar(&r.again, "again", false, "confirm that you have the tail of an earlier restore whose recovery did not finish")
 	c.Flags().StringVar(&r.store, "store", "", "the cluster's store: the path of a SQLite file, or postgres://…")
-	c.Flags().StringVar(&r.tail, "tail", "", "a new file or an empty schema, which gets what happened after the backup")
+	c.Flags().StringVar(&r.tail, "tail", "", "an empty store for what followed the backup; default: the previous store of --store")
 	c.Flags().StringVar(&r.backups, "from", "", "the backup store that has --backup")
 	c.Flags().Int64Var(&r.backup, "backup", 0, "number of the backup")
 	return c
@@ -43,9 +45,10 @@ func operationsRewindCommand(a *kit.App) *cobra.Command {
 
 func (r *operationsRewind) run(c *cobra.Command, places []string) error {
 	ctx, a := c.Context(), r.a
-	if r.store == "" || r.tail == "" || r.backups == "" || r.backup < 1 {
-		return kit.Usage(rewindName, "--store, --tail, --from and --backup are needed", "see docs/guides/operate/backup.md")
+	if r.store == "" || r.backups == "" || r.backup < 1 {
+		return kit.Usage(rewindName, "--store, --from and --backup are needed", "see docs/guides/operate/backup.md")
 	}
+	r.tail = cmp.Or(r.tail, config.PreviousStoreOf(r.store))
 	ends, err := backupEnds(ctx, a, rewindName, r.backups, r.backup)
 	if err != nil {
 		return err
@@ -61,7 +64,7 @@ func (r *operationsRewind) run(c *cobra.Command, places []string) error {
 		return kit.Failed(rewindName, "--store: "+err.Error(), "")
 	case earlier.Unrecovered && !r.again:
 		return kit.Failed(rewindName, "no action has finished the recovery of the last restore, and a new tail lacks what the old cluster did",
-			"repeat this with --again and a new --tail, and then recover from the earlier tail before the new one")
+			"repeat this with --again and a new --tail. Recover, move that tail to the place of the earlier one, and recover again")
 	case !earlier.Begun && !earlier.Unrecovered && !r.withoutStream:
 		if err := r.catchUp(c, places, store); err != nil {
 			return err
@@ -79,11 +82,7 @@ func (r *operationsRewind) run(c *cobra.Command, places []string) error {
 		return kit.Failed(rewindName, err.Error(), "")
 	}
 	return a.Print(map[string]int64{"backupId": r.backup}, func(w io.Writer) {
-		which := "the tail"
-		if r.again {
-			which = "the earlier tail"
-		}
-		fmt.Fprintf(w, "the store is back at backup %d; start the nodes with operations.previousStore set to %s\n", r.backup, which)
+		fmt.Fprintf(w, "the store is back at backup %d; start the nodes, and run payhub backup recover\n", r.backup)
 	})
 }
 

@@ -34,7 +34,7 @@ func TestTheDoctorMentionsEachSettingThatInitWrites(t *testing.T) {
 		if err != nil {
 			return 0, 0, err
 		}
-		facts := doctor.Facts{Config: &loaded.Config, Ledgers: []doctor.Ledger{{Tenant: "a"}}, ExpectsRecovery: true}
+		facts := doctor.Facts{Config: &loaded.Config, Ledgers: []doctor.Ledger{{Tenant: "a"}}}
 		return len(doctor.Examine(facts)), len(doctor.Advise(&loaded.Config)), nil
 	}
 	usualFindings, advice, err := remarks("")

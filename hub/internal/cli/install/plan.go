@@ -52,9 +52,7 @@ type plan struct {
 	Factor, Partitions int
 	// Store is the operations store, and Database the URL in which Schemas have to be created.
 	Store, Database string
-	// Previous is operations.previousStore if the store is in a database.
-	Previous string
-	Schemas  []string
+	Schemas         []string
 	// OwnDatabase is true if the Compose file runs PostgreSQL.
 	OwnDatabase, InS3       bool
 	Password, Recipient     string
@@ -100,7 +98,7 @@ func (p *plan) addTenants() (err error) {
 			return err
 		}
 		p.Schemas, p.Password = []string{"payhub_operations", "payhub_previous"}, db.password
-		p.Store, p.Previous, p.Database = db.in(p.Schemas[0]), db.in(p.Schemas[1]), db.address.String()
+		p.Store, p.Database = db.in(p.Schemas[0]), db.address.String()
 	}
 	for i, id := range p.Tenants {
 		// The default payee is written out, so that adding a tenant changes nothing for the others.

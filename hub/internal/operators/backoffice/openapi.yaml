@@ -1834,7 +1834,7 @@ paths:
       operationId: recover
       tags: [actions]
       summary: "Recover what happened after the restored backup"
-      description: "It reads operations.previousStore. Then the restored payments and batches continue."
+      description: "It reads the operations store from before the restore. Then the restored payments and batches continue."
       parameters:
         - {$ref: "#/components/parameters/DryRun"}
         - {$ref: "#/components/parameters/Correlation"}

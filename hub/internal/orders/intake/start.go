@@ -32,7 +32,7 @@ type Starter struct {
 	RequireBinding func(ctx context.Context, t tenant.Tenant, purpose string) error
 	// Recovery keeps new payments out between a restore and its recovery. It may be nil.
 	Recovery *restored.Barrier
-	// Stop keeps them out while a store has another log, whatever the settings are. It may be nil.
+	// Stop keeps them out while a store has another log. It may be nil.
 	Stop *restored.Barrier
 	// Available returns an error if a place that a routed payment needs is down. Only a [Request.Single] is checked. It may be nil.
 	Available func(payment.Terms) error

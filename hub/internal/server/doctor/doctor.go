@@ -54,8 +54,6 @@ type Facts struct {
 	AwaitsRecovery bool
 	// HasOtherLog is true while the hub is stopped because a store has records that the engine lacks.
 	HasOtherLog bool
-	// ExpectsRecovery is true if the settings make new requests wait during that time.
-	ExpectsRecovery bool
 }
 
 // Exporter is an exporter of the cluster.

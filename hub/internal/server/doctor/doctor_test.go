@@ -45,7 +45,6 @@ func archived(since, until time.Time) func(*Facts) {
 	return func(f *Facts) {
 		f.Config.Backup.Archive, f.Config.Backup.ArchiveRetention = "log", time.Hour
 		f.Backup.ArchivedSince, f.Backup.ArchivedUntil = since, until
-		f.ExpectsRecovery = true
 	}
 }
 
@@ -103,10 +102,6 @@ func TestEachFaultGivesOneFindingWithAFix(t *testing.T) {
 		},
 		`warning default-payee: The tenant "a" is its own`: func(f *Facts) {
 			f.Config.Hub.Tenants[0].Scheme, f.Config.Hub.Tenants[0].DefaultPayee = "mojaloop", "a"
-		},
-		"error recovery: After a restore": func(f *Facts) {
-			archived(time.Time{}, now)(f)
-			f.ExpectsRecovery = false
 		},
 		"warning periodic-jobs: The job archive-packing is overdue: full": func(f *Facts) {
 			f.Reported = OverdueJobs([]periodic.Status{

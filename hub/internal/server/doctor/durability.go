@@ -54,10 +54,6 @@ func (e *examination) exporters() {
 
 func (e *examination) backups() {
 	b := e.Config.Backup
-	if b.ArchivesLog() && !e.ExpectsRecovery {
-		e.find("recovery", Error, "Set operations.previousStore on all nodes, or add recover to operations.fourEyes.",
-			"After a restore, the hub would not wait for its recovery, and could take a lost payment as a new one.")
-	}
 	switch {
 	case !e.Config.HasRole("engine"):
 		return

@@ -21,8 +21,8 @@ type Kinds struct {
 	Webhooks *webhook.Service
 	Orders   *v1.API
 	Tenants  []string
-	// Client is nil on a node that cannot recover. PreviousStore is the address of the operations store from before a restore. It is
-	// a setting, and no part of an action, because it may have a password.
+	// Client is nil on a node that cannot recover. PreviousStore is the address of the operations store from before a restore. It
+	// follows from a setting, and is no part of an action, because it may have a password.
 	Client        *sdk.Client
 	PreviousStore string
 	// FileKeys returns the entries of the node's key file. It is nil on a node that accepts no API keys.

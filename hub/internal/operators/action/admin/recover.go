@@ -40,8 +40,6 @@ func (k *Kinds) planRecovery(ctx context.Context, _ action.Caller, r Recovery) (
 	case last.OtherLog.Active, last.At.IsZero():
 		return action.Plan{}, action.Conflict("restore it, or accept the loss with payhub backup recover --nothing",
 			"the engine began empty or was set back, and only a restored one can be recovered")
-	case k.PreviousStore == "":
-		return action.Plan{}, action.Conflict("set it on every node with the role hub, and restart them", "operations.previousStore is not set")
 	case r.Since.IsZero() && last.BackupAt.IsZero():
 		return action.Plan{}, action.Invalid("since must be the time at which the restored backup was taken")
 	}
@@ -77,7 +75,7 @@ func (k *Kinds) sinceLastRestore(run func(context.Context, contract.OperatorActi
 func (k *Kinds) recover(ctx context.Context, a contract.OperatorAction) (contract.ActionItem, error) {
 	old, err := recovery.OpenStore(ctx, k.PreviousStore)
 	if err != nil {
-		return action.Failed("operations.previousStore: %v", err), nil
+		return action.Failed("the previous store cannot be read: %v. If it is lost, request payhub backup recover --nothing", err), nil
 	}
 	defer old.Close()
 	lost, err := k.Actions.LostSince(ctx, old, a.Since)

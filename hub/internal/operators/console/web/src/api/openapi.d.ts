@@ -1567,7 +1567,7 @@ export interface paths {
         put?: never;
         /**
          * Recover what happened after the restored backup
-         * @description It reads operations.previousStore. Then the restored payments and batches continue.
+         * @description It reads the operations store from before the restore. Then the restored payments and batches continue.
          */
         post: operations["recover"];
         delete?: never;

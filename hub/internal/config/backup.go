@@ -1,0 +1,32 @@
+package config
+
+import "errors"
+
+// checkLedger returns what the tenant at an index must add, so that its books are not left out of the backups by mistake.
+func (l *Loaded) checkLedger(tenant int) error {
+	system := l.Hub.Tenants[tenant].AccountSystem
+	if l.simulators || l.Backup.Store == "" || system.Kind != "" || system.URL != "" {
+		return nil
+	}
+	return errors.New("its ledger would be a file in engine.data, which no backup holds. Name its database or its core banking system in " +
+		"accountSystem. If you keep your own copies of that file, add accountSystem: {kind: ledger}")
+}
+
+// backupChoices are the keys without which backups would be missing, incomplete or readable by others.
+var backupChoices = []struct{ key, advice string }{
+	{"backup.interval", "set it to 24h, or to 0s if you take each backup yourself"},
+	{"backup.archive", "set it to log, or to none if a restore may lose what follows its backup"},
+	{"backup.recipients", "set it to an age public key, or to [] if the store itself protects personal data"},
+}
+
+// validateBackupChoices rejects a backup store whose choices are left to their defaults.
+func (l *Loaded) validateBackupChoices(refuse func(key, format string, args ...any)) {
+	if l.simulators || l.Backup.Store == "" || !l.HasRole("engine") {
+		return
+	}
+	for _, choice := range backupChoices {
+		if l.origin[choice.key] == "default" {
+			refuse(choice.key, "is needed with backup.store: %s", choice.advice)
+		}
+	}
+}
