@@ -72,7 +72,7 @@ func TestAStoredTenantIsNotRestoredWithEmptyBooks(t *testing.T) {
 			t.Fatal(err)
 		}
 		p = dev.Start(t, data)
-		testkit.Contains(t, "lacks "+books, p.Log)
+		testkit.Contains(t, "ledger-redbank.db (put back", p.Log)
 		if _, err := os.Stat(books); err == nil {
 			t.Fatal("the tenant has new, empty books")
 		}

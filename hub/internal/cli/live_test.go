@@ -40,7 +40,7 @@ func startDev(t *testing.T, settings map[string]any) *liveNode {
 	for key, value := range settings {
 		defaults[key] = value
 	}
-	loaded, err := config.Load(config.Sources{Defaults: defaults})
+	loaded, err := config.Load(config.Sources{Defaults: defaults, Simulators: true})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -7,7 +7,6 @@ import (
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/internal/records/deployed"
-	"github.com/payhub/payhub/hub/internal/records/restored"
 	"github.com/payhub/payhub/hub/internal/rules/grant"
 	"github.com/payhub/payhub/hub/internal/rules/hooks"
 )
@@ -32,7 +31,7 @@ func openIntake(h *Host, tenants *tenant.Directory, models *deployed.Models) err
 		return err
 	}
 	h.starter.OwnCustomer, h.starter.SchemeNames = ownCustomers(h), schemeNames(h.Hub.Tenants)
-	h.starter.RequireBinding, h.starter.Recovery = requireBinding(h), restored.NewBarrier(h.Client)
+	h.starter.RequireBinding = requireBinding(h)
 	h.starter.Outdated = h.Outdated
 	rails, err := h.rails()
 	if err != nil {

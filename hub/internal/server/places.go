@@ -28,10 +28,8 @@ func newGate(h *Host, at payment.Place) *gate.Gate {
 
 // openPlaces lists the account systems and the rails of all tenants.
 func openPlaces(h *Host) (*places.Directory, error) {
-	directory := &places.Directory{Engine: h.Client, Now: h.now}
-	if mayHaveWitness(h.node) {
-		directory.Stop = restored.NewBarrier(h.Client)
-	}
+	// Like the settings, the barrier is read once in an interval, whatever the number of payments is.
+	directory := &places.Directory{Engine: h.Client, Now: h.now, Stop: restored.NewBarrier(cmp.Or(h.workers.polling, h.Client))}
 	for _, t := range h.Hub.Tenants {
 		directory.All = append(directory.All, systemPlace(h, t))
 		for _, s := range t.AccountSystems {
@@ -109,7 +107,7 @@ func connectStarter(h *Host) error {
 	if err != nil {
 		return err
 	}
-	h.starter.Available, h.starter.AwaitSettings, h.starter.Stop = directory.Available, h.lease.Await, directory.Stop
+	h.starter.Available, h.starter.AwaitSettings, h.starter.Recovery = directory.Available, h.lease.Await, directory.Stop
 	if h.isMocked() { // The key is a secret, and a mock calls no address.
 		return nil
 	}

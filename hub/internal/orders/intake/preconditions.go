@@ -33,10 +33,10 @@ func checkRecovered(ctx context.Context, barrier *restored.Barrier, t payment.Te
 // checkStopped rejects every payment while a store has another log, because the restore that ends this stop would discard it. If that
 // cannot be read, the payment is accepted, and the executor checks again.
 func (s *Starter) checkStopped(ctx context.Context) error {
-	if s.Stop == nil {
+	if s.Recovery == nil {
 		return nil
 	}
-	if _, err := s.Stop.CheckStop(ctx); errors.Is(err, restored.ErrOtherLog) {
+	if _, err := s.Recovery.CheckStop(ctx); errors.Is(err, restored.ErrOtherLog) {
 		return &UnavailableError{Cause: err}
 	}
 	return nil

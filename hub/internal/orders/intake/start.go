@@ -30,10 +30,8 @@ type Starter struct {
 	models  *deployed.Models
 	// RequireBinding returns an error if a tenant must bind a flow for a purpose before it makes such payments. It may be nil.
 	RequireBinding func(ctx context.Context, t tenant.Tenant, purpose string) error
-	// Recovery keeps new payments out between a restore and its recovery. It may be nil.
+	// Recovery keeps new payments out between a restore and its recovery, and while a store has another log. It may be nil.
 	Recovery *restored.Barrier
-	// Stop keeps them out while a store has another log. It may be nil.
-	Stop *restored.Barrier
 	// Available returns an error if a place that a routed payment needs is down. Only a [Request.Single] is checked. It may be nil.
 	Available func(payment.Terms) error
 	// AwaitSettings returns an error unless the node can confirm in time that it has the latest settings. It may be nil.
