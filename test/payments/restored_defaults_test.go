@@ -1,6 +1,7 @@
 package payments_test
 
 import (
+	"fmt"
 	"io"
 	"net/http"
 	"os"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
+	"github.com/payhub/payhub/internal/testkit/ledgertest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
@@ -82,4 +84,27 @@ func TestAStoredTenantIsNotRestoredWithEmptyBooks(t *testing.T) {
 		time.Sleep(10 * time.Second)
 		testkit.Contains(t, "settings applied", p.Log)
 	})
+}
+
+func TestARestoreRejectsALedgerDatabaseThatIsEmpty(t *testing.T) {
+	testkit.Integration(t)
+	server := ledgertest.PostgresFor(t)
+	if err := server.Exec(t.Context(), `CREATE SCHEMA kept; CREATE SCHEMA lost`); err != nil {
+		t.Fatal(err)
+	}
+	tenants := func(schema string) string {
+		return fmt.Sprintf("[{id: greenbank, accountSystem: {url: %q}}]", server.URL(schema))
+	}
+	d := &disaster{t: t, backups: t.TempDir()}
+	d.backUp(dev.Start(t, "", "--backup.store", d.backups, "--hub.tenants", tenants("kept")))
+	for schema, isRejected := range map[string]bool{"kept": false, "lost": true} {
+		file := filepath.Join(t.TempDir(), "payhub.yaml")
+		if err := os.WriteFile(file, []byte("hub: {tenants: "+tenants(schema)+"}"), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		r := dev.Run(t, nil, "backup", "restore", "--from", d.backups, "--backup", "7", "--data", t.TempDir(), "--config", file, "--dry-run")
+		if strings.Contains(r.Err, "lacks the tables of greenbank") != isRejected || (r.Code != 0) != isRejected {
+			t.Errorf("the schema %s: %+v", schema, r)
+		}
+	}
 }

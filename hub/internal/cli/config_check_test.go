@@ -31,7 +31,11 @@ func TestConfigShowRejectsWhatAStartRejects(t *testing.T) {
 		{"hub.tenants", "[{id: a, scheme: mojaloop, mojaloop: {hub: 'http://127.0.0.1:1', secret: short}}]", "at least 32 bytes"},
 		{"connectors.http.certificates", "[{host: a.test, ca: " + dir + "/none.pem}]", "none.pem"},
 	} {
-		r := payhub(nil, "config", "show", "--engine.data", data, "--scheme-listen", "127.0.0.1:0", "--backup.store", dir, "--"+c.flag, c.value)
+		args := []string{"config", "show", "--engine.data", data, "--scheme-listen", "127.0.0.1:0"}
+		if strings.HasPrefix(c.flag, "backup.") {
+			args = append(args, "--backup.store", dir, "--backup.interval", "0s", "--backup.archive", "none", "--backup.recipients", "[]")
+		}
+		r := payhub(nil, append(args, "--"+c.flag, c.value)...)
 		if r.code != kit.ExitUsage || !strings.Contains(r.err, c.want) {
 			t.Errorf("--%s %s: exit code %d, %q; want %q", c.flag, c.value, r.code, r.err, c.want)
 		}
