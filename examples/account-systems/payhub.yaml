@@ -26,6 +26,7 @@ hub:
           shortcode: "600000"
           passkey: p
           c2b: true
+          sources: [127.0.0.0/8]
           incomingKeys: [0123456789abcdef0123456789abcdef]
           references:
             rules:

@@ -78,7 +78,8 @@ func railSettings(t *testing.T, id string, kind railKind) string {
 		provider := darajasim.New(0)
 		t.Cleanup(provider.Close)
 		return fmt.Sprintf("{id: %s, kind: mpesa, url: %q, consumerKey: k, consumerSecret: s, shortcode: 600000, passkey: p, "+
-			"initiator: i, securityCredential: c, c2b: true, incomingKeys: [%q]}", id, hubtest.NewServer(t, provider).URL, incomingKey)
+			"initiator: i, securityCredential: c, c2b: true, sources: [127.0.0.0/8], incomingKeys: [%q]}",
+			id, hubtest.NewServer(t, provider).URL, incomingKey)
 	}
 	adapter := hubtest.NewServer(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch {

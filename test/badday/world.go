@@ -150,7 +150,7 @@ func (w *World) startScheme() {
 const tenants = `
 - id: amber
   accountSystem: {url: %q}
-  callbacks: {private: true}
+  callbacks: {private: true, hosts: [127.0.0.1]}
   suspenseAccounts: {KES: suspense}
   fees: {accounts: {KES: fees}}
   hooks: {payer: {fees: {decision: tariff}, screening: {decision: sanctions}}}
@@ -162,13 +162,13 @@ const tenants = `
        disbursement: {subscriptionKey: s, apiUser: u, apiKey: k}}
 - id: cobalt
   accountSystem: {kind: fineract, url: %q, tenant: cobalt, user: hub, password: hub, paymentTypes: {default: 1}}
-  callbacks: {private: true}
+  callbacks: {private: true, hosts: [127.0.0.1]}
   rails: [{id: bank, kind: http, url: %q}]
 - id: jade
   accountSystem: {url: %q}
-  callbacks: {private: true}
+  callbacks: {private: true, hosts: [127.0.0.1]}
   scheme: mojaloop
-  mojaloop: {hub: %q, secret: 0123456789abcdef0123456789abcdef}
+  mojaloop: {hub: %q, unsigned: true, secret: 0123456789abcdef0123456789abcdef}
 `
 
 // Flags returns the flags that connect a hub to the world. The last is the list of tenants. An empty ledger URL is a file.

@@ -57,7 +57,8 @@ type backlog struct {
 }
 
 func startBacklog(ctx context.Context, b *bench, size int) (*backlog, error) {
-	s, err := install(ctx, b, setup{size: size, databaseDelay: designDatabaseDelay, edit: withTenantSettings("callbacks: {private: true}")})
+	private := withTenantSettings("callbacks: {private: true, hosts: [127.0.0.1]}")
+	s, err := install(ctx, b, setup{size: size, databaseDelay: designDatabaseDelay, edit: private})
 	if err != nil {
 		return nil, err
 	}

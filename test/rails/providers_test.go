@@ -22,6 +22,9 @@ const employer = "254799999999"
 func mpesaRail(t *testing.T, float int64, more string) (*darajasim.Simulator, string) {
 	provider := darajasim.New(float)
 	t.Cleanup(provider.Close)
+	if !strings.Contains(more, "sources") && !strings.Contains(more, "pullFrom") { // without a pull, M-PESA cannot verify confirmations
+		more += ", sources: [127.0.0.0/8]"
+	}
 	return provider, fmt.Sprintf(`{id: mpesa, kind: mpesa, url: %q, consumerKey: k, consumerSecret: s, shortcode: 600000, passkey: p, `+
 		`initiator: i, securityCredential: c, c2b: true, incomingKeys: [%q]%s}`, hubtest.NewServer(t, provider).URL, incomingKey, more)
 }

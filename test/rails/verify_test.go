@@ -22,7 +22,7 @@ func TestAConfirmationIsCreditedOnlyOnceItIsVerified(t *testing.T) {
 		{"its receipt does not exist", "SIM0000009", "10", "IN_DOUBT", "green-1 1000.00"},
 	} {
 		hubtest.Run(t, c.name, func(t *testing.T) {
-			provider, rail := mpesaRail(t, 10, `, verifyConfirmations: true, pullFrom: "2100-01-01T00:00:00Z", maxPending: 20s`)
+			provider, rail := mpesaRail(t, 10, `, pullFrom: "2100-01-01T00:00:00Z", maxPending: 20s`)
 			h := startKenya(t, 10, rail, "")
 			provider.PayBill("254700000006", "loan-7", 10, false) // its own confirmation is lost
 			h.await(h.payWage("mpesa", "254700000000", 10), "COMMITTED")
@@ -39,7 +39,7 @@ func TestAConfirmationIsCreditedOnlyOnceItIsVerified(t *testing.T) {
 
 func TestVerificationsContinueWhenTheRailIsResumedAfterALockedCredential(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		provider, rail := mpesaRail(t, 10, `, verifyConfirmations: true, pullFrom: "2100-01-01T00:00:00Z"`)
+		provider, rail := mpesaRail(t, 10, `, pullFrom: "2100-01-01T00:00:00Z"`)
 		h := startKenya(t, 10, rail, "")
 		events := "/rails/events/" + incomingKey
 		h.Ask(http.MethodPost, events+"/balance", `{"Result":{"ResultCode":8006}}`, asJSON)
@@ -58,7 +58,7 @@ func TestVerificationsContinueWhenTheRailIsResumedAfterALockedCredential(t *test
 // The payout then takes its next rail, so no further request to M-PESA starts the queries again.
 func TestALateCredentialFailureDoesNotUndoAResumption(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		provider, first := mpesaRail(t, 0, `, verifyConfirmations: true, pullFrom: "2100-01-01T00:00:00Z"`)
+		provider, first := mpesaRail(t, 0, `, pullFrom: "2100-01-01T00:00:00Z"`)
 		_, second := mtnRail(t, 10, "")
 		provider.CallBackThrough(lateLock{})
 		h := startKenya(t, 10, first+", "+second, `, routes: [{prefix: "2547", rails: [mpesa, mtn]}]`)

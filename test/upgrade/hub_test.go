@@ -53,6 +53,10 @@ func (h *hub) launch(args []string) {
 	h.t.Helper()
 	c := executable.Command(h.binary, append(args, "--engine.idempotency.retention", century)...)
 	c.Dir = h.dir
+	if help, _ := h.try("server", "--help"); strings.Contains(help, "plaintextHosts") { // An earlier release rejects the variable.
+		hosts := []string{railHost, fallbackHost, receiverHost, fineractHost}
+		c.Env = append(c.Env, "PAYHUB_CONNECTORS_PLAINTEXT_HOSTS=["+strings.Join(hosts, ", ")+"]")
+	}
 	if h.outside != nil {
 		c.Env = append(c.Env, "HTTP_PROXY="+h.outside.proxy, "NO_PROXY=", "no_proxy=", "PAYHUB_SECRET_ACME="+railKey)
 	}

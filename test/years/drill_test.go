@@ -41,7 +41,7 @@ func TestADrillReachesNothing(t *testing.T) {
 		s.open()
 		core, receiver := startWatchedServer(t), startWatchedServer(t)
 		further := fmt.Sprintf("accountSystems: [{id: core, kind: http, url: %q}]", core.address)
-		must(t, os.WriteFile(s.path("changed.yaml"), s.withTenantSettings(further, "callbacks: {private: true}"), 0o600))
+		must(t, os.WriteFile(s.path("changed.yaml"), s.withTenantSettings(further, "callbacks: {private: true, hosts: [127.0.0.1]}"), 0o600))
 		s.approve(uuid.FindString(s.run(admin, "config apply", s.path("changed.yaml"), "--reason test"))) // The log keeps these.
 		time.Sleep(5 * time.Second)
 		s.post("/v1/webhooks", "hook", fmt.Sprintf(`{"url":%q}`, receiver.address))

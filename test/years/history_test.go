@@ -49,7 +49,7 @@ func TestARestoreKeepsHistory(t *testing.T) {
 		var delivered lockedBuffer
 		receiver := hubtest.NewServer(t, http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { io.Copy(&delivered, r.Body) }))
 		s := newSite(t, "")
-		must(t, os.WriteFile(s.path("node-0/payhub.yaml"), s.withTenantSettings("callbacks: {private: true}"), 0o600))
+		must(t, os.WriteFile(s.path("node-0/payhub.yaml"), s.withTenantSettings("callbacks: {private: true, hosts: [127.0.0.1]}"), 0o600))
 		s.start()
 		s.openCustomers()
 		s.post("/v1/webhooks", "hook", fmt.Sprintf(`{"url":%q,"types":["payment.committed"]}`, receiver.URL))

@@ -110,7 +110,8 @@ func TestAHubThatIsRestoredTwice(t *testing.T) {
 var recordedAt = time.UnixMilli(1798765612502).Add(time.Hour)
 
 // recordedRail has an open submission in that data.
-const recordedRail = "rails: [{id: bank, kind: iso20022, portal: true, account: {name: Green, iban: NL41MOCK0000000001, currency: USD}}]"
+const recordedRail = "rails: [{id: bank, kind: iso20022, portal: true, pgp: {sign: false, verify: false}, " +
+	"account: {name: Green, iban: NL41MOCK0000000001, currency: USD}}]"
 
 // actionRow matches the id at the start of a row.
 var actionRow = regexp.MustCompile(`(?m)^` + uuid.String())

@@ -30,6 +30,7 @@ type PGP struct {
 	Passphrase string   `koanf:"passphrase" setting:"secret"`
 	BankKeys   []string `koanf:"bankKeys" setting:"public"`
 	// Sign, Encrypt and Armor apply to the files that payhub writes. Verify rejects a file that the bank has not signed.
+	// A hub requires Sign and Verify to be written, as true or false.
 	Sign    bool `koanf:"sign"`
 	Encrypt bool `koanf:"encrypt"`
 	Armor   bool `koanf:"armor"`

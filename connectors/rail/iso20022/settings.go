@@ -92,7 +92,7 @@ type Calendar struct {
 
 // SFTP is the bank's SFTP server.
 type SFTP struct {
-	Address        string   `koanf:"address" setting:"public"`
+	Address        string   `koanf:"address" setting:"host"`
 	HostKeys       []string `koanf:"hostKeys" setting:"public"`
 	User           string   `koanf:"user" setting:"user"`
 	PrivateKey     string   `koanf:"privateKey" setting:"secret"`

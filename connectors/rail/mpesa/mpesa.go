@@ -48,15 +48,14 @@ type Settings struct {
 	// C2B turns on paybill or till payments. ResponseType is what M-PESA does if a validation gets no response.
 	C2B          bool   `koanf:"c2b"`
 	ResponseType string `koanf:"responseType" setting:"public"`
-	// VerifyConfirmations has each confirmation verified by a status query before it is credited.
-	VerifyConfirmations bool `koanf:"verifyConfirmations"`
 	// B2CVersion is v3 (the default) or v1, and C2BVersion is v2 (the default) or v1. An app is subscribed to one version of each.
 	B2CVersion string `koanf:"b2cVersion" setting:"public"`
 	C2BVersion string `koanf:"c2bVersion" setting:"public"`
 	// PullFrom turns on the recovery of lost confirmations, for payments after this time. NominatedNumber registers for it.
 	PullFrom        string `koanf:"pullFrom" setting:"public"`
 	NominatedNumber string `koanf:"nominatedNumber" setting:"public"`
-	// Sources are the networks from which Safaricom calls; empty allows all.
+	// Sources are the networks from which Safaricom calls; empty allows all. A paybill needs them unless M-PESA can verify its
+	// confirmations.
 	Sources []string `koanf:"sources" setting:"public"`
 }
 
@@ -120,10 +119,6 @@ func (s Settings) validate() error {
 		return errors.New("b2cVersion must be v3 or v1")
 	case s.C2BVersion != "v2" && s.C2BVersion != "v1":
 		return errors.New("c2bVersion must be v2 or v1")
-	case s.VerifyConfirmations && (!s.C2B || s.Initiator == ""):
-		return errors.New("verifyConfirmations needs c2b, and an initiator for the status query")
-	case s.VerifyConfirmations && s.Passkey != "" && s.PullFrom == "":
-		return errors.New("verifyConfirmations with passkey needs pullFrom, because only a pull verifies the confirmation of a prompt")
 	case s.B2B && s.Initiator == "":
 		return errors.New("b2b needs an initiator")
 	case s.PullFrom != "" && !s.C2B:

@@ -93,7 +93,7 @@ func (r *Rail) confirm(w http.ResponseWriter, request *http.Request) {
 		respond(w, http.StatusBadRequest, "C2B00016", err.Error())
 		return
 	}
-	payment.Unverified = r.settings.VerifyConfirmations
+	payment.Unverified = !r.settings.trustsConfirmations()
 	if r.hub.Receive(request.Context(), payment) != nil {
 		respond(w, http.StatusServiceUnavailable, "C2B00016", "the payment was not stored")
 		return

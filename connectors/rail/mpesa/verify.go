@@ -9,8 +9,18 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 )
 
+// trustsConfirmations reports whether a confirmation is credited without a status query. That holds only if M-PESA cannot verify each
+// one, and its source has been checked. The query needs an initiator, and only a pull verifies the confirmation of a prompt.
+func (s Settings) trustsConfirmations() bool {
+	canVerify := s.Initiator != "" && (s.Passkey == "" || s.PullFrom != "")
+	return !canVerify && len(s.Sources) > 0
+}
+
 // requestVerification asks for a callback with the status of a receipt that a confirmation has reported.
 func (r *Rail) requestVerification(ctx context.Context, op rail.Operation) rail.Result {
+	if r.settings.Initiator == "" {
+		return rail.Result{Reason: "the confirmation cannot be verified, because the rail has no initiator"}
+	}
 	if r.credentialRejected.Load() {
 		return rail.Result{Reason: "M-PESA has rejected the initiator's credential"}
 	}

@@ -23,7 +23,7 @@ config:
       roles: []
   hub:
     # With several replicas, a tenant needs an account system that all of them share, for example the built-in ledger on PostgreSQL:
-    #   - {id: greenbank, accountSystem: {url: "postgres://payhub@db/greenbank"}}
+    #   - {id: greenbank, accountSystem: {url: "postgres://payhub@db/greenbank?sslmode=verify-full"}}
     # Put its password into the Secret as PGPASSWORD.
     tenants: []
   operations:
@@ -57,6 +57,7 @@ keys: {}
 scheme:
   enabled: false
   # A Secret with tls.crt and tls.key, and with the ca.crt that signs the scheme's client certificates.
+  # Name the switch's certificate in config.scheme.security.names.
   tlsSecret: payhub-scheme-tls
   service: {type: ClusterIP, annotations: {}}
   # NetworkPolicy peers that may connect, such as [{ipBlock: {cidr: 203.0.113.0/24}}]. Required with networkPolicy.enabled.

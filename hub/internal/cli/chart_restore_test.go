@@ -103,7 +103,7 @@ func TestTheChartRestoresWithTheValuesOfInit(t *testing.T) {
 	const archive = "--from s3://backups?region=eu-west-1 --public-key /etc/payhub/restore/audit.pub " +
 		"--identity /etc/payhub/restore/backup-key.txt"
 	const schema = "postgres://payhub@db.invalid/payhub?search_path=payhub_"
-	const replay = "backup replay " + archive + " --work /var/lib/payhub --store " + schema + "operations --accept-loss"
+	const replay = "backup replay " + archive + " --work /var/lib/payhub --store " + schema + "operations&sslmode=verify-full --accept-loss"
 	want := []string{replay + " --print-members"}
 	for id := range 3 {
 		if want = append(want, "idle"); id == 0 {

@@ -16,8 +16,9 @@ import (
 
 const outsideValues = `{"replicas":1,"keys":{"bank":"bank-tls"},
 "scheme":{"enabled":true,"from":[{"podSelector":{}}],"service":{"type":"LoadBalancer"}},"callbacks":{"enabled":true,"from":[{"podSelector":{}}]},
-"config":{"engine":{"partitions":1,"replicationFactor":1},"hub":{"tenants":[
-{"id":"greenbank","scheme":"mojaloop","mojaloop":{"hub":"https://0.0.0.0:1","secret":"0123456789abcdef0123456789abcdef","tls":{"ca":"/etc/payhub/keys/bank/ca.crt"}}}]}}}`
+"config":{"engine":{"partitions":1,"replicationFactor":1},"scheme":{"security":{"names":["switch"]}},"hub":{"tenants":[
+{"id":"greenbank","scheme":"mojaloop","mojaloop":{"hub":"https://0.0.0.0:1","unsigned":true,
+"secret":"0123456789abcdef0123456789abcdef","tls":{"ca":"/etc/payhub/keys/bank/ca.crt"}}}]}}}`
 
 // A node starts with the rendered configuration and environment. Its paths are moved below a temporary folder that holds only
 // the pod's mounts, and its addresses to free loopback ports.

@@ -113,7 +113,7 @@ func TestTheChartsConfigurationIsAccepted(t *testing.T) {
 		`{}`,
 		`{"replicas":1,"antiAffinity":"preferred","networkPolicy":{"enabled":false},"config":{"engine":{"partitions":1,"replicationFactor":1}}}`,
 		`{"replicas":5,"serviceMonitor":{"enabled":true},"hubKey":{"existing":"keys"},"config":{"hub":{"tenants":[` +
-			`{"id":"greenbank","accountSystem":{"url":"postgres://payhub@db/greenbank"}}]},"log":{"level":"warn"}}}`,
+			`{"id":"greenbank","accountSystem":{"url":"postgres://payhub@db/greenbank?sslmode=require"}}]},"log":{"level":"warn"}}}`,
 	} {
 		environ := chartEnvironment()
 		file := filepath.Join(t.TempDir(), "payhub.yaml")

@@ -28,7 +28,7 @@ func TestConfigShowRejectsWhatAStartRejects(t *testing.T) {
 		{"hub.tenants", "[{id: a, accountSystem: {kind: fineract, url: 'http://127.0.0.1:1', timeZone: Nowhere}}]", "timeZone"},
 		{"hub.tenants", "[{id: a, mpesa: {url: 'http://127.0.0.1:1'}}]", "hub.tenants: a"},
 		{"hub.tenants", "[{id: a, signature: {mode: jws, key: " + dir + "/none.pem}}]", "signature.key"},
-		{"hub.tenants", "[{id: a, scheme: mojaloop, mojaloop: {hub: 'http://127.0.0.1:1', secret: short}}]", "at least 32 bytes"},
+		{"hub.tenants", "[{id: a, scheme: mojaloop, mojaloop: {hub: 'http://127.0.0.1:1', unsigned: true, secret: short}}]", "at least 32 bytes"},
 		{"connectors.http.certificates", "[{host: a.test, ca: " + dir + "/none.pem}]", "none.pem"},
 	} {
 		args := []string{"config", "show", "--engine.data", data, "--scheme-listen", "127.0.0.1:0"}
@@ -41,7 +41,7 @@ func TestConfigShowRejectsWhatAStartRejects(t *testing.T) {
 		}
 	}
 	r := payhub(nil, "config", "show", "--engine.data", data, "--scheme-listen", "127.0.0.1:0", "--hub.tenants",
-		"[{id: a, scheme: mojaloop, mojaloop: {hub: 'http://127.0.0.1:1'}, signature: {mode: jws, key: "+dir+"/mounted/a.pem}}]")
+		"[{id: a, scheme: mojaloop, mojaloop: {hub: 'http://127.0.0.1:1', unsigned: true}, signature: {mode: jws, key: "+dir+"/mounted/a.pem}}]")
 	if r.code != 0 || !strings.Contains(r.err, "a start on this machine would fail") {
 		t.Errorf("a file of another machine: exit code %d, %q", r.code, r.err)
 	}

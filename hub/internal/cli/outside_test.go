@@ -259,7 +259,8 @@ func (n *liveNode) management(t *testing.T, path string) string {
 // shownConfig is what payhub config show says of the node's exporters.
 func (n *liveNode) shownConfig(t *testing.T) string {
 	t.Helper()
-	r := payhub([]string{"PAYHUB_EXPORTERS=[{kind: elasticsearch, url: 'http://x', user: payhub, password: " + canaries["the search server's password"] + "}]"}, "config", "show")
+	exporter := "{kind: elasticsearch, url: 'https://x', user: payhub, password: " + canaries["the search server's password"] + "}"
+	r := payhub([]string{"PAYHUB_EXPORTERS=[" + exporter + "]"}, "config", "show")
 	if r.code != 0 {
 		t.Fatal(r.err)
 	}

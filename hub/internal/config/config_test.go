@@ -224,7 +224,7 @@ func TestZeebeNamesAreWarnedAboutOnce(t *testing.T) {
 
 func TestShownConfigurationMasksSecrets(t *testing.T) {
 	c, err := load(t, "", nil, []string{
-		"--operations.store", "postgres://pay:ge@heim@db/ops",
+		"--operations.store", "postgres://pay:ge@heim@db/ops", "--connectors.plaintextHosts", "[db, b]",
 		"--exporters", "[{kind: kafka, password: geheim, auth: {apiToken: geheim}, brokers: ['b:1']}]",
 		"--hub.peers", "[{name: other, publicKey: abc}]", "--engine.secret", "geheim", "--gossip.keys", "[aGVpbWdlaGVpbWdlaGVpbQ==]",
 	})
@@ -281,7 +281,8 @@ func FuzzFile(f *testing.F) {
 
 func TestTenantsAreNamesOrObjects(t *testing.T) {
 	loaded, err := Load(Sources{Environ: []string{
-		"PAYHUB_HUB_TENANTS=[a, {id: b, scheme: mojaloop, mojaloop: {hub: 'https://hub.example', secret: s3cret, signKey: b.pem}, accountSystem: {kind: fineract, url: 'https://core.example', password: pw}}]",
+		"PAYHUB_HUB_TENANTS=[a, {id: b, scheme: mojaloop, mojaloop: {hub: 'https://hub.example', secret: s3cret, signKey: b.pem, " +
+			"verifyKeys: k}, accountSystem: {kind: fineract, url: 'https://core.example', password: pw}}]",
 		"PAYHUB_SCHEME_LISTEN=127.0.0.1:0",
 	}})
 	if err != nil {

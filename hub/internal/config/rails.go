@@ -28,7 +28,7 @@ type Rail struct {
 	StatementRows StatementRows `koanf:"statementRows"`
 	// LowBalance is the float below which the rail raises an alert, such as "50000 KES".
 	LowBalance string `koanf:"lowBalance" setting:"public"`
-	// URL is the adapter's http:// or https:// address. It and the following keys are for the kind http.
+	// URL is the adapter's address. It and the following keys are for the kind http.
 	URL string `koanf:"url" setting:"url"`
 	// OAuth gets the bearer token for the adapter; empty sends none.
 	OAuth OAuth `koanf:"oauth"`
@@ -99,9 +99,7 @@ type PayerLimit struct {
 
 // isCommonRailKey reports whether the hub reads a key for every kind of rail.
 func isCommonRailKey(key string) bool {
-	common := []string{
-		"id", "kind", "pollevery", "maxpending", "incomingkeys", "references", "holdreportslikerows", "lowbalance", "statementrows",
-	}
+	common := []string{"id", "kind", "pollevery", "maxpending", "incomingkeys", "references", "lowbalance", "statementrows"}
 	return slices.Contains(common, strings.ToLower(key))
 }
 
@@ -128,7 +126,7 @@ func (l *Loaded) RailSettings(tenant, rail int) map[string]any {
 		}
 		settings, _ := rails[rail].(map[string]any)
 		settings = maps.Clone(settings)
-		maps.DeleteFunc(settings, func(key string, _ any) bool { return isCommonRailKey(key) })
+		maps.DeleteFunc(settings, func(key string, _ any) bool { return isCommonRailKey(key) || isRetiredInTenant("rails."+key) })
 		return settings
 	}
 	return nil

@@ -15,7 +15,7 @@ import (
 // takesSecret reports whether a secret belongs in a field. The code that reads any other field may quote its value, whole or in part.
 func (d declaration) takesSecret() bool {
 	switch d.class {
-	case classPublic, classFile:
+	case classPublic, classHost, classFile:
 		return false
 	case "":
 		return d.of == nil || !needsNoTag(d.of)

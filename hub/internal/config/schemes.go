@@ -22,12 +22,14 @@ type Mojaloop struct {
 	ILP string `koanf:"ilp" setting:"public"`
 	// Secret derives fulfilments and needs at least 32 bytes; if empty, one is generated in the data folder.
 	Secret string `koanf:"secret" setting:"secret"`
-	// SignKey is the file of the private key that requests are signed with, reread every ten seconds; empty signs none.
+	// SignKey is the file of the private key that requests are signed with, reread every ten seconds.
 	SignKey string `koanf:"signKey" setting:"file"`
-	// VerifyKeys is the folder of the other participants' public keys, NAME.pem each; empty verifies nothing.
+	// VerifyKeys is the folder of the other participants' public keys, NAME.pem each.
 	VerifyKeys string `koanf:"verifyKeys" setting:"file"`
 	// ConnectionManager provides the other participants' current keys, besides those in VerifyKeys.
 	ConnectionManager ConnectionManager `koanf:"connectionManager"`
+	// Unsigned states that the scheme does not sign. Otherwise signKey is required, and verifyKeys or connectionManager.
+	Unsigned bool `koanf:"unsigned"`
 	// UnsignedParties accepts PUT /parties without a signature, as Mojaloop's reference SDK sends it by default.
 	UnsignedParties bool `koanf:"unsignedParties"`
 	// TLS is the client certificate for the switch, and the switch's CA.

@@ -25,6 +25,8 @@ const (
 	classUser = "user"
 	// classURL is public, apart from its credentials and its query.
 	classURL = "url"
+	// classHost is the public host:port of a counterpart that has no URL.
+	classHost = "host"
 	// classFile is public, and may differ between nodes.
 	classFile = "file"
 )
@@ -125,7 +127,7 @@ func (l leaf) risk() string {
 		return "holds a secret: " + fix
 	case l.class == classURL && !isPublicURL(literal):
 		return "may hold a secret: it must be a URL; for its password and each value of its query, " + fix
-	case l.class == classURL, l.class == classPublic, l.class == classUser, l.class == classFile, needsNoTag(l.of):
+	case l.class == classURL, l.class == classPublic, l.class == classUser, l.class == classHost, l.class == classFile, needsNoTag(l.of):
 		return ""
 	}
 	return "is not declared public: " + fix + `, or tag its field with setting:"public"`

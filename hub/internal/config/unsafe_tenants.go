@@ -11,3 +11,6 @@ func (l *Loaded) findUnsafeTenants() {
 		}
 	}
 }
+
+// CheckUpToDate returns the lines that the tenants among Outdated must change. New settings may have no such tenant.
+func (l *Loaded) CheckUpToDate() error { return outdatedError(l.origin[keyTenants], l.Outdated) }

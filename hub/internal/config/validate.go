@@ -83,6 +83,8 @@ func (l *Loaded) validate() error {
 	l.validateListeners(refuse)
 	l.validateSecurity(refuse)
 	l.validateApprovals(refuse)
+	l.validateSchemeNames(refuse)
+	l.validatePlaintext(refuse)
 	return errors.Join(wrong...)
 }
 

@@ -16,7 +16,7 @@ operations: {operators: [00123, 0x1F, True]}
 hub:
   tenants:
     - 007
-    - {id: 42, conflictStatus: 400, mpesa: {shortcode: 174379, passkey: 0012}, callbacks: {private: True}}
+    - {id: 42, conflictStatus: 400, mpesa: {shortcode: 174379, passkey: 0012}, callbacks: {private: True, hosts: [a]}}
 `, []string{"PAYHUB_CONNECTORS_CLIENTS=[0070, 1.0]"}, nil)
 	if err != nil {
 		t.Fatal(err)

@@ -55,10 +55,10 @@ func TestEntriesOfExportersAreReadStrictly(t *testing.T) {
 func TestTheStoreIsFilledFromKafkaOnlyWithAllThatItNeeds(t *testing.T) {
 	for _, c := range []struct{ exporters, want string }{
 		{`[]`, "exporters has no Kafka exporter"},
-		{`[{kind: kafka, brokers: ['a:1']}]`, "leaves out events of JOB_BATCH"},
-		{`[{kind: kafka, brokers: ['a:1'], filter: {records: [command], include: [usual, job_batch]}}]`, "leaves out events of JOB"},
-		{`[{kind: file, dir: x}, {kind: kafka, brokers: ['a:1'], mask: false, filter: {include: [usual, job_batch]}}]`, ""},
-		{`[{kind: kafka, brokers: ['a:1'], mask: false, filter: {include: [usual, job_batch, journal]}}]`, ""},
+		{`[{kind: kafka, brokers: ['localhost:1']}]`, "leaves out events of JOB_BATCH"},
+		{`[{kind: kafka, brokers: ['localhost:1'], filter: {records: [command], include: [usual, job_batch]}}]`, "leaves out events of JOB"},
+		{`[{kind: file, dir: x}, {kind: kafka, brokers: ['localhost:1'], mask: false, filter: {include: [usual, job_batch]}}]`, ""},
+		{`[{kind: kafka, brokers: ['localhost:1'], mask: false, filter: {include: [usual, job_batch, journal]}}]`, ""},
 	} {
 		loaded, err := config.Load(config.Sources{Environ: []string{"PAYHUB_EXPORTERS=" + c.exporters}})
 		if err != nil {

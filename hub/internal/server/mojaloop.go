@@ -40,13 +40,29 @@ func openMojaloop(h *Host, tenants []config.Tenant) (Scheme, error) {
 			if err := serveSchemeRail(h, t, server); err != nil {
 				return Scheme{}, err
 			}
-			mux.Handle("/fspiop/"+t.ID+"/", http.StripPrefix("/fspiop/"+t.ID, server))
+			var handler http.Handler = server
+			if h.Outdated[t.ID] != nil && p.VerifyKeys == nil {
+				handler = onlyOpenPayments(server)
+			}
+			mux.Handle("/fspiop/"+t.ID+"/", http.StripPrefix("/fspiop/"+t.ID, handler))
 			if len(all) == 1 {
-				mux.Handle("/", server)
+				mux.Handle("/", handler)
 			}
 		}
 	}
 	return Scheme{Handlers: mojaloop.Handlers(all, h.starter)}, serveScheme(h.node, h.listeners, mux)
+}
+
+// onlyOpenPayments is for a stopped tenant that verifies no signatures. In FSPIOP only a POST begins something, so it gets no new money,
+// whichever flows receive its messages.
+func onlyOpenPayments(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Method == http.MethodPost {
+			httpguard.Reject(w, http.StatusServiceUnavailable, "the participant accepts no new payments until its settings are updated")
+			return
+		}
+		next.ServeHTTP(w, r)
+	})
 }
 
 // participantsOf returns the participants of the wanted tenants, which must be of the scheme mojaloop.
@@ -77,7 +93,7 @@ func serveScheme(n *node, l *listeners, handler http.Handler) error {
 			saw(r.TLS)
 			served.ServeHTTP(w, r)
 		})
-		if len(s.Names) > 0 {
+		if !slices.Contains(s.Names, config.AnyName) {
 			handler = onlyNamed("scheme.security.names", s.Names, handler)
 		}
 	}

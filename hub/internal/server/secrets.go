@@ -9,12 +9,7 @@ import (
 )
 
 // secrets is the source of {{secrets.NAME}}.
-func secrets(c *config.Loaded) secret.Provider {
-	if c.Connectors.Secrets != "" {
-		return secret.Folder(c.Connectors.Secrets)
-	}
-	return secret.Env(config.EnvSecrets)
-}
+func secrets(c *config.Loaded) secret.Provider { return c.Connectors.SecretSource() }
 
 // resolveSecrets returns a copy of settings with each {{secrets.NAME}} replaced.
 func resolveSecrets(ctx context.Context, c *config.Loaded, settings map[string]any) (map[string]any, error) {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/config"
@@ -44,6 +45,14 @@ func (f *follower) Propose(ctx context.Context, c settings.Change) (settings.Cha
 	if c.AllowMove {
 		c.Diff = append(c.Diff, "! places with open payments may get another address")
 	}
+	moved := base.MovedSecrets(next, settingsKinds)
+	if len(moved) > 0 && !c.AllowMove {
+		const fix = "give that host a secret of its own, or use --allow-move if it may have this one"
+		return c, f.reject(fmt.Errorf("%s: %s", strings.Join(moved, ", and "), fix))
+	}
+	for _, line := range moved {
+		c.Diff = append(c.Diff, "! "+line)
+	}
 	return c, f.exclusively(ctx, func() error { return f.check(ctx, next, c.AllowMove, f.checkOffline) })
 }
 
@@ -61,6 +70,9 @@ func (f *follower) check(ctx context.Context, d config.Document, allowMove bool,
 func (f *follower) checkOffline(ctx context.Context, next config.Document, allowMove bool) error {
 	p, err := f.dormantView(ctx, next)
 	if err != nil {
+		return err
+	}
+	if err := p.CheckUpToDate(); err != nil {
 		return err
 	}
 	for i := range p.Hub.Tenants {

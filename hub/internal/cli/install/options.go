@@ -14,6 +14,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/payhub/payhub/hub/internal/config"
 )
 
 // The targets.
@@ -188,6 +190,9 @@ func parseDatabase(address string) (*database, error) {
 		return nil, errors.New("the password in --postgres must have no single quote or line break")
 	}
 	query.Del("password")
+	if len(config.PlaintextHosts(address)) > 0 {
+		query.Set("sslmode", "verify-full")
+	}
 	d.address.Scheme, d.address.RawQuery = "postgres", query.Encode()
 	if u.User != nil {
 		d.address.User = url.User(u.User.Username())

@@ -29,7 +29,7 @@ type settingsChange struct {
 
 func (o *settingsChange) flags(c *cobra.Command) {
 	o.ActionFlags.AddTo(c)
-	c.Flags().BoolVar(&o.allowMove, "allow-move", false, "let a place with open payments get another address")
+	c.Flags().BoolVar(&o.allowMove, "allow-move", false, "let a place with open payments, or a secret, get another address")
 }
 
 func configApplyCommand(a *kit.App) *cobra.Command {

@@ -79,7 +79,7 @@ func TestMPESAPassesTheKit(t *testing.T) {
 		}
 		return mpesa.New(mpesa.Settings{
 			URL: serve(t, provider), ConsumerKey: "k", ConsumerSecret: "s", Shortcode: "600000", Passkey: "p", Initiator: "i",
-			SecurityCredential: "c", C2B: true,
+			SecurityCredential: "c", C2B: true, Sources: []string{"127.0.0.0/8"},
 		}, client)
 	}, "executed once", "never sent", "can be paid is found", "lookup", "statement")
 }

@@ -39,7 +39,7 @@ type Change struct {
 	Base     int      `json:"base"`
 	Document string   `json:"document"`
 	Diff     []string `json:"changes"`
-	// AllowMove lets a place with open payments get another address.
+	// AllowMove lets a place with open payments, or a secret, get another address.
 	AllowMove bool `json:"allowMove,omitempty"`
 }
 
