@@ -120,7 +120,7 @@ func (x *Execution) activateAdHoc(chosen []record.AdHocElement) {
 		var output record.Builder
 		declareOutput(&output, adHoc.OutputElement)
 		x.setLocal(key, output.Document())
-		x.setLocal(key, c.Variables)
+		x.setLocal(key, x.withoutFacts(nil, c.Variables))
 		child := x.inScope(x.Definition.Graph.Element(c.ElementID), key)
 		child.Origin = record.Placed
 		x.FollowUp(x.NextKey(), record.ActivateElement, child)
@@ -205,7 +205,8 @@ func CheckAdHocInstruction(s *step.Step, e *state.ElementInstance, v *record.AdH
 
 // CompleteAdHocJob continues an ad-hoc sub-process with the variables and the checked result of its job.
 func CompleteAdHocJob(s *step.Step, e *state.ElementInstance, variables record.Document, result *record.JobResult) {
-	execution(s, e).propagateResult(e.Key, variables)
+	x := execution(s, e)
+	x.propagateResult(e.Key, x.withoutFacts(nil, variables))
 	if result != nil {
 		v := result.AdHoc
 		v.AdHocSubProcessInstanceKey, v.TenantID = e.Key, e.TenantID

@@ -107,7 +107,7 @@ func (x *Execution) call(called *state.Definition) {
 	} else if len(x.Element.Inputs) > 0 { // as in Zeebe, other local variables are only passed along with those
 		variables = x.View.Variables(x.Key)
 	}
-	SetLocal(x.Step, v, key, variables)
+	SetLocal(x.Step, v, key, x.withStrictness(variables))
 	x.FollowUp(key, record.ActivateElement, v)
 }
 
@@ -137,7 +137,7 @@ func calledCompleted(called *Execution, variables record.Document) {
 		return // a boundary event that interrupts it was first
 	}
 	if len(x.Element.Outputs) > 0 || x.Element.Called.PropagateAllChildVariables {
-		x.triggering(x.Element.ID, variables)
+		x.triggering(x.Element.ID, x.calledResult(variables, called.Definition))
 	}
 	x.requestCompletion()
 }

@@ -35,6 +35,7 @@ func throwError(x *Execution, code, message string, variables record.Document) *
 // throwOutwards triggers the nearest event that catches an error or an escalation, and returns it: at the instance itself, at
 // the scopes around it, then at the call activity that called the process instance, and so on.
 func (x *Execution) throwOutwards(t bpmn.EventType, code string, variables record.Document, others *[]string) *bpmn.Element {
+	fromStep := len(variables) > 0 && x.hasStepJob()
 	for key := x.Key; key >= 0; {
 		e := x.View.ElementInstance(key)
 		_, element := x.View.Element(e)
@@ -42,7 +43,7 @@ func (x *Execution) throwOutwards(t bpmn.EventType, code string, variables recor
 		if len(element.EventSubProcesses) > 0 && !e.Interrupted {
 			events = slices.Concat(eventStarts(element), events)
 		}
-		if event := catcher(events, t, code, others); event != nil && Trigger(x.Step, key, event.ID, variables) {
+		if event := catcher(events, t, code, others); event != nil && triggerFrom(x.Step, key, event.ID, variables, fromStep) {
 			return event
 		}
 		key = e.FlowScopeKey

@@ -12,11 +12,19 @@ import (
 // active beside it. target is the element whose event it is; variables are what the event
 // brings. It returns false, and nothing has happened, if the instance no longer waits.
 func Trigger(s *step.Step, instance int64, target string, variables record.Document) bool {
+	return triggerFrom(s, instance, target, variables, false)
+}
+
+// triggerFrom is Trigger for an event that may come from the worker of a step, which alone may bring facts.
+func triggerFrom(s *step.Step, instance int64, target string, variables record.Document, fromStep bool) bool {
 	if !Waits(s, instance) {
 		return false
 	}
 	x := execution(s, s.View.ElementInstance(instance))
 	element := x.Definition.Graph.Element(target)
+	if !fromStep {
+		variables = x.withoutFacts(element, variables)
+	}
 	if element.StartsEventSubProcess() {
 		return x.triggerEventSubProcess(element, variables)
 	}

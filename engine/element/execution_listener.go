@@ -87,6 +87,6 @@ func CompleteExecutionListener(s *step.Step, e *state.ElementInstance, variables
 			scope, variables = e.FlowScopeKey, withoutOutputs(s, e.FlowScopeKey, variables)
 		}
 	}
-	x.setLocal(scope, variables)
+	x.setLocal(scope, x.withoutFacts(nil, variables))
 	x.FollowUp(e.Key, command, x.Value)
 }

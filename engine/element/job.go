@@ -121,15 +121,19 @@ func AddToBatch(s *step.Step, batch *record.JobBatch, key int64, job *record.Job
 }
 
 // CompleteJob has the element instance of a completed job go on with the job's variables.
-func CompleteJob(s *step.Step, e *state.ElementInstance, variables record.Document) {
+func CompleteJob(s *step.Step, e *state.ElementInstance, jobType string, variables record.Document) {
 	x := execution(s, e)
+	if len(variables) > 0 && !x.isStep(jobType) {
+		variables = x.withoutFacts(x.Element, variables)
+	}
 	x.triggering(x.Element.ID, variables)
 	x.requestCompletion()
 }
 
 // FailJob gives the instance of a failed job the variables its worker left, as its own.
 func FailJob(s *step.Step, e *state.ElementInstance, variables record.Document) {
-	execution(s, e).setLocal(e.Key, variables)
+	x := execution(s, e)
+	x.setLocal(e.Key, x.withoutFacts(nil, variables))
 }
 
 // RaiseJobIncident makes an incident of a job that cannot go on.

@@ -19,14 +19,7 @@ func withoutConstants(s *step.Step, v *record.ProcessInstance, scope int64, doc 
 	if len(names) == 0 {
 		return doc
 	}
-	var kept record.Builder
-	doc.Each(func(e record.Entry) bool {
-		if !slices.Contains(names, e.Name) {
-			kept.Add(e.Name, e.KeyOffset, e.Value)
-		}
-		return true
-	})
-	return kept.Document()
+	return without(doc, func(name string) bool { return slices.Contains(names, name) })
 }
 
 // constants lists the variables of a document that are constant in a process instance. One that has no value yet may be set once.

@@ -45,3 +45,17 @@ func withStrictHeader(view *state.View, job *record.Job) record.Document {
 	b.Set(record.StrictVariable, 0, []byte(`"true"`))
 	return b.Document()
 }
+
+// withStrictness returns the variables of a called process. That of a strict instance is strict too, even if it inherits nothing else.
+func (x *Execution) withStrictness(variables record.Document) record.Document {
+	if _, strict := strictOptions(x.View, x.Value.ProcessInstanceKey); !strict {
+		return variables
+	}
+	if _, isPassed := variables.Get(record.StrictVariable); isPassed {
+		return variables
+	}
+	options, _ := x.View.Variable(x.Value.ProcessInstanceKey, record.StrictVariable)
+	b := builderWith(variables)
+	b.Add(record.StrictVariable, 0, options)
+	return b.Document()
+}

@@ -77,7 +77,7 @@ func (x *Execution) continueTransition(resumed bool) {
 	case task.State == record.UserTaskCreating && task.InitialAssignee != "":
 		x.beginTransition(record.UserTaskAssigning, pending.With(&record.UserTask{Assignee: task.InitialAssignee}, record.TaskAssignee))
 	case task.State == record.UserTaskCompleting:
-		CompleteJob(x.Step, x.instance(), pending.Variables)
+		CompleteJob(x.Step, x.instance(), "", pending.Variables)
 	case task.State == record.UserTaskCanceling:
 		x.terminated()
 	}

@@ -12,6 +12,9 @@ const (
 	// Its value names the only variable whose fields may be null.
 	// Its jobs then get the header [StrictVariable], so that a connector evaluates their headers strictly too.
 	StrictProcess = "process"
+	// StrictRole is the second input of such an instance. Only its model may change that, the variable that [StrictProcess] names, and
+	// [StrictVariable].
+	StrictRole = "role"
 	// StrictFailure precedes the cause in the failure message of such an evaluation. That cause quotes no values.
 	StrictFailure = "the expression is not valid for its input: "
 )

@@ -43,7 +43,7 @@ func jobComplete(s *step.Step, command *record.Record) {
 	case record.JobKindAdHocSubProcess:
 		element.CompleteAdHocJob(s, e, variables, v.Result)
 	default:
-		element.CompleteJob(s, e, variables)
+		element.CompleteJob(s, e, completed.Type, variables)
 	}
 	s.Respond(job.Key, record.JobCompleted, completed)
 }

@@ -3,6 +3,7 @@ package process
 import (
 	"slices"
 
+	"github.com/payhub/payhub/engine/element"
 	"github.com/payhub/payhub/engine/internal/step"
 	"github.com/payhub/payhub/engine/record"
 )
@@ -14,7 +15,8 @@ func rejectProtected(s *step.Step, command *record.Record, processInstance int64
 		return false
 	}
 	variables.Each(func(e record.Entry) bool {
-		if rejected = slices.Contains(j.Protected, e.Name) || slices.Contains(j.Constant, e.Name); rejected {
+		rejected = slices.Contains(j.Protected, e.Name) || slices.Contains(j.Constant, e.Name) || element.IsFact(s, processInstance, e.Name)
+		if rejected {
 			s.Reject(command, record.InvalidArgument, "Expected to set variable '%s' of process instance %d, but it is protected by the instance's journal",
 				e.Name, processInstance)
 		}
