@@ -50,8 +50,9 @@ func Handlers(o Options) []sdk.Handler {
 	})
 	var handlers []sdk.Handler
 	for _, jobType := range []string{JobType, JobTypeCamunda} {
-		// An unmapped response would become the variables body and headers, which are the inputs of the next REST task.
-		handlers = append(handlers, sdk.HandleResolving(jobType, c.resolve, sdk.Resolving[Request, output]{Do: c.do}, about, sdk.MappedOnly()))
+		// An inherited body or headers may be another service's response, which is not for this one.
+		how := sdk.Resolving[Request, output]{Do: c.do}
+		handlers = append(handlers, sdk.HandleResolving(jobType, c.resolve, how, about, sdk.MappedOnly(), sdk.OwnInputsOnly()))
 	}
 	return handlers
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk/schema"
 	"github.com/payhub/payhub/connectors/sdk/trace"
+	"github.com/payhub/payhub/engine/record"
 )
 
 // Handling is everything that can be said about how jobs of one type are done that always know their outcome. Only Do
@@ -109,6 +110,9 @@ func (h Handler) fetch() []string {
 			names = append(names, own)
 		}
 	}
+	if h.settings.ownInputsOnly {
+		names = append(names, record.LocalsVariable)
+	}
 	return names
 }
 
@@ -190,9 +194,10 @@ type settings struct {
 	asks    int
 	urgent  bool
 
-	mappedOnly  bool
-	description Description
-	checks      []check
+	mappedOnly    bool
+	ownInputsOnly bool
+	description   Description
+	checks        []check
 }
 
 func defaultSettings() settings {

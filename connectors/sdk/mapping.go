@@ -131,6 +131,9 @@ func (m mapping) mapResult(v verdict) verdict {
 		if string(text) != "null" && json.Unmarshal(text, &variables) != nil {
 			return fatal(fmt.Errorf("header %s: its result is not a context", HeaderResultExpression))
 		}
+		if m.strict {
+			m.dropCopiedNulls(variables)
+		}
 	}
 	text, err := json.Marshal(variables)
 	if err != nil {
@@ -138,6 +141,19 @@ func (m mapping) mapResult(v verdict) verdict {
 	}
 	v.variables = string(text)
 	return v
+}
+
+// dropCopiedNulls removes the null variables that a resultExpression such as =body has copied without naming them. A strict process then
+// stops where it reads one, as it would at the null field.
+func (m mapping) dropCopiedNulls(variables map[string]json.RawMessage) {
+	env := m.newEnv()
+	env.Observe = nil
+	withoutResult, _ := m.result.Eval(&env, scope{}) // one that fails names nothing
+	named, _ := withoutResult.AsContext()
+	maps.DeleteFunc(variables, func(name string, value json.RawMessage) bool {
+		_, isNamed := named.Get(name)
+		return string(value) == "null" && !isNamed
+	})
 }
 
 // mapError asks the errorExpression; mapped is false when it has nothing to say.

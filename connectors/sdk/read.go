@@ -237,6 +237,12 @@ func (a attempt) resolveVariables(ctx context.Context) ([]byte, error) {
 	if len(text) == 0 {
 		text = []byte("{}")
 	}
+	if a.settings.ownInputsOnly {
+		var err error
+		if text, err = withoutInherited(text); err != nil {
+			return nil, errors.New("the job's variables cannot be read")
+		}
+	}
 	if !a.secretFields || !bytes.Contains(text, []byte("secrets.")) {
 		return text, nil
 	}

@@ -43,3 +43,15 @@ func withOrigin(s *step.Step, job *record.Job, variables record.Document) record
 	b.Add(record.OriginVariable, 0, text)
 	return b.Document()
 }
+
+// withLocals replaces [record.LocalsVariable] among the variables of a job.
+func withLocals(s *step.Step, job *record.Job, variables record.Document) record.Document {
+	names := []string{}
+	for e := range s.View.StoredVariables(job.ElementInstanceKey).Each {
+		names = append(names, e.Name)
+	}
+	text, _ := json.Marshal(names) // Strings always marshal.
+	b := builderWithout(variables, record.LocalsVariable)
+	b.Add(record.LocalsVariable, 0, text)
+	return b.Document()
+}

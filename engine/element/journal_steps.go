@@ -43,6 +43,9 @@ func Deliver(s *step.Step, key int64, job *record.Job, variables record.Document
 	if slices.Contains(fetch, record.OriginVariable) {
 		variables = withOrigin(s, job, variables)
 	}
+	if slices.Contains(fetch, record.LocalsVariable) {
+		variables = withLocals(s, job, variables)
+	}
 	if !slices.Contains(fetch, record.JournalVariable) {
 		return variables
 	}

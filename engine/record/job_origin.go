@@ -4,6 +4,10 @@ package record
 // format 6 passes on a process variable of this name instead, so a worker must not trust it before that format.
 const OriginVariable = "payhubOrigin"
 
+// LocalsVariable lists the names of the variables that a task has itself, for a worker that fetches it by name. The others that the worker
+// gets are inherited from outer scopes.
+const LocalsVariable = "payhubLocals"
+
 // JobOrigin says how the root instance of a job was started.
 type JobOrigin struct {
 	Root int64 `json:"root"`

@@ -74,7 +74,8 @@ func TestOnlyTheAuthorsSecretReferencesResolve(t *testing.T) {
 		{name: "merged", inputs: `headers <- =context merge([{B: x}, context put({}, "A", "REF")])`, x: "REF", want: "VALUE|REF"},
 		{name: "placeholder replaced", inputs: `headers.A <- =replace("REF/ID", "ID", x)`, x: "7", want: "VALUE/7|"},
 		{name: "output mapping", start: `k <- ="REF"`, inputs: `headers <- ={A: k, B: x}`, x: "REF", want: "VALUE|REF"},
-		{name: "input of the call activity", call: `headers <- ={A: "REF", B: x}`, x: "REF", want: "VALUE|REF"},
+		{name: "input of the call activity", call: `h <- ={A: "REF", B: x}`, inputs: `headers <- =h`, x: "REF", want: "VALUE|REF"},
+		{name: "inherited headers", call: `headers <- ={A: "REF", B: x}`, x: "REF", want: "|"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			fill := strings.NewReplacer("REF", ref, "VALUE", value).Replace

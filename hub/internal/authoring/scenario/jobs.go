@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	rest "github.com/payhub/payhub/connectors/http"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/flows/contract"
 )
@@ -93,13 +94,16 @@ func (r *run) activate(w *work) error {
 	return nil
 }
 
+// restAttempts is the variable in which the connector remembers the earlier attempts of a job.
+const restAttempts = "payhubAttempt"
+
 // lease activates jobs with the variables that their worker reads.
 func (r *run) lease(jobType string, most int) (*record.JobBatch, error) {
 	variables := []string{contract.VarRequest, record.OriginVariable}
 	if handler, served := r.hub.handlers[jobType]; served {
 		variables = handler.Variables()
 	} else if isREST(jobType) {
-		variables = nil // all
+		variables = append(rest.Handlers(rest.Options{})[0].Variables(), record.LocalsVariable, restAttempts)
 	}
 	response, err := r.engine.send(-1, record.JobBatchActivate, &record.JobBatch{
 		Type: jobType, Worker: "scenario", Timeout: lease.Milliseconds(), MaxJobsToActivate: int32(most),

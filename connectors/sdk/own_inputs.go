@@ -1,0 +1,36 @@
+package sdk
+
+import (
+	"encoding/json"
+	"maps"
+	"slices"
+
+	"github.com/payhub/payhub/engine/record"
+)
+
+// OwnInputsOnly makes a handler ignore the variables that a task inherits from outer scopes, so that its input is what the task itself
+// maps. It has no effect on Zeebe, which does not distinguish them.
+func OwnInputsOnly() HandlerOption { return func(s *settings) { s.ownInputsOnly = true } }
+
+// withoutInherited removes the inherited variables of a job, except those that the SDK reads for itself.
+func withoutInherited(text []byte) ([]byte, error) {
+	var variables map[string]json.RawMessage
+	if err := json.Unmarshal(text, &variables); err != nil || variables[record.LocalsVariable] == nil {
+		return text, err
+	}
+	var locals []string
+	if err := json.Unmarshal(variables[record.LocalsVariable], &locals); err != nil {
+		return nil, err
+	}
+	maps.DeleteFunc(variables, func(name string, _ json.RawMessage) bool {
+		return !slices.Contains(locals, name) && !slices.Contains(ownVariables, name)
+	})
+	kept := []byte("{") // json.Marshal would respell the values
+	for _, name := range slices.Sorted(maps.Keys(variables)) {
+		if len(kept) > 1 {
+			kept = append(kept, ',')
+		}
+		kept = append(append(record.AppendJSONString(kept, name), ':'), variables[name]...)
+	}
+	return append(kept, '}'), nil
+}
