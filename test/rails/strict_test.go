@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
@@ -43,6 +44,21 @@ func tryDeploy(h *hub, path string) (code int, stdout, stderr string) {
 func deploy(h *hub, path string) {
 	h.t.Helper()
 	h.run("deploy", path, "--address", h.Addresses.GRPC)
+}
+
+// deployAtEngine makes Zeebe's call, without the checks of the command.
+func deployAtEngine(h *hub, path string) error {
+	content, err := os.ReadFile(path)
+	if err != nil {
+		return err
+	}
+	client, err := hubtest.Dial(h.Addresses.GRPC)
+	if err != nil {
+		return err
+	}
+	defer client.Close()
+	_, err = client.Deploy(h.t.Context(), sdk.Resource{Name: filepath.Base(path), Content: content})
+	return err
 }
 
 // outcome waits for the end of a payment, and returns its state and its code.
@@ -130,12 +146,15 @@ xmlns:z="http://camunda.org/schema/zeebe/1.0"><process id="`+id+`" isExecutable=
 	hubtest.Test(t, func(t *testing.T) {
 		file := writeModel(t, "payhub.yaml", fmt.Sprintf(tenants, "bound"))
 		h := startDev(t, "--config", file)
-		if code, _, errs := tryDeploy(h, hook("bound", "payeeAcount")); code == 0 || !strings.Contains(errs, cause) {
-			t.Errorf("the deployment of a bound hook ended with %d: %s", code, errs)
+		if err := deployAtEngine(h, hook("bound", "payeeAcount")); err == nil || !strings.Contains(err.Error(), cause) {
+			t.Errorf("the deployment of a bound hook: %v", err)
 		}
 		deploy(h, hook("bound", "payeeAccount"))
-		if code, _, errs := tryDeploy(h, hook("unbound", "payeeAcount")); code != 0 || !strings.Contains(errs, cause) {
+		if code, _, errs := tryDeploy(h, hook("unbound", "payeeAcount")); code == 0 || !strings.Contains(errs, cause) {
 			t.Errorf("the deployment of an unbound hook ended with %d: %s", code, errs)
+		}
+		if err := deployAtEngine(h, hook("unbound", "payeeAcount")); err != nil {
+			t.Errorf("the engine's own call rejects an unbound hook: %v", err)
 		}
 		testkit.Eventually(t, "the store lists the hook", func() bool {
 			code, _, _ := h.Command("flow", "versions", "unbound")

@@ -19,12 +19,13 @@ func TestLintChecksTheNamesOfGrantsAgainstTheSettings(t *testing.T) {
 		"name: round-up, process: other":    `no tenant has the grant "round-up" for this process`,
 	} {
 		settings := filepath.Join(t.TempDir(), "payhub.yaml")
-		if err := os.WriteFile(settings, []byte("hub: {tenants: [{id: greenbank, grants: [{"+grant+"}]}]}"), 0o600); err != nil {
+		text := "hub: {tenants: [{id: greenbank, accountAttributes: [savings], grants: [{" + grant + "}]}]}"
+		if err := os.WriteFile(settings, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
 		files, err := develop.LintFiles(t.Context(), []string{"../../../examples/round-up"}, "")
 		if err == nil {
-			err = develop.CheckGrants(files, settings)
+			err = develop.CheckSettings(files, settings)
 		}
 		if got := strings.Join(lint.Warnings(files), "\n"); err != nil || (got == "") != (want == "") || !strings.Contains(got, want) {
 			t.Errorf("%s: got %q and %v, want %q", grant, got, err, want)

@@ -58,7 +58,7 @@ func isStartupFlow(n *node, content []byte) bool {
 
 func newScreener(h *Host) hooks.Screener {
 	tenants := func() (*tenant.Directory, error) { return currentTenants(h.node) }
-	return hooks.Screener{Engine: h.Client, Evaluate: hooks.EvaluateAt(h.Client), Tenants: tenants}
+	return hooks.Screener{Engine: h.Client, Evaluate: hooks.EvaluateAt(h.Client), Attributes: listedAttributes(h), Tenants: tenants}
 }
 
 // dueSettings gives a scheduled payment the settings that the node has on its date.

@@ -17,9 +17,9 @@ import (
 
 // newExecutor returns the executor of the money tasks of all tenants.
 func newExecutor(h *Host, systems systemsByTenant) *executor.Executor {
-	reserved, escrow, attributes := map[string][]string{}, map[string][]string{}, map[string][]string{}
+	reserved, escrow := map[string][]string{}, map[string][]string{}
 	for _, t := range h.Hub.Tenants {
-		escrow[t.ID], attributes[t.ID] = t.EscrowAccounts, accountAttributes(t)
+		escrow[t.ID] = t.EscrowAccounts
 		reserved[t.ID] = slices.Collect(maps.Values(t.SuspenseAccounts))
 	}
 	e := executor.New(systems, h.Client, safeguards{host: h, barrier: restored.NewRestoreBarrier(h.Client)})
@@ -28,7 +28,7 @@ func newExecutor(h *Host, systems systemsByTenant) *executor.Executor {
 	e.Suspense = suspenseAccounts(h.Hub.Tenants)
 	e.Reserved = func(tenant, account string) bool { return slices.Contains(reserved[tenant], account) }
 	e.Escrow = func(tenant, account string) bool { return slices.Contains(escrow[tenant], account) }
-	e.AccountAttributes = func(tenant string) []string { return attributes[tenant] }
+	e.AccountAttributes = listedAttributes(h)
 	tallies := velocity.Tallies{Engine: h.Client, Heads: &velocity.Heads{}, Retention: e.Retention}
 	e.Tally = func(r contract.TallyRequest) (executor.Count, error) {
 		query, err := tallies.Parse(r)

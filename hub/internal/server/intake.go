@@ -45,6 +45,6 @@ func openIntake(h *Host, tenants *tenant.Directory, models *deployed.Models) err
 		Engine: h.starter, Tenants: tenants, Rails: rails, Directories: directories, Archive: h.archive, Now: h.now,
 		Log: slog.New(sdk.Masking(h.log.Handler(), "transactionId")),
 	}
-	h.workers.serve("hooks", hooks.Handlers(h.Client, h.now))
+	h.workers.serve("hooks", hooks.Handlers(h.Client, h.now, listedAttributes(h)))
 	return nil
 }

@@ -84,8 +84,17 @@ func payerLimit(written config.PayerLimit, retention time.Duration) (limit veloc
 	return limit, err
 }
 
-// accountAttributes lists those that a tenant's hooks, limits and grants read.
-func accountAttributes(t config.Tenant) []string {
+// listedAttributes returns the lookup of [AccountAttributes] by a tenant's id.
+func listedAttributes(h *Host) func(tenant string) []string {
+	names := map[string][]string{}
+	for _, t := range h.Hub.Tenants {
+		names[t.ID] = AccountAttributes(t)
+	}
+	return func(tenant string) []string { return names[tenant] }
+}
+
+// AccountAttributes lists those that a tenant's hooks, limits and grants read.
+func AccountAttributes(t config.Tenant) []string {
 	names := slices.Concat(t.AccountAttributes, grant.Attributes(t))
 	for _, limit := range t.PayerLimits {
 		if limit.Attribute != "" {

@@ -100,6 +100,9 @@ func (f *follower) checkTransition(ctx context.Context, next *Host, allowMove bo
 		return err
 	}
 	wrong := []error{checkStranding(ctx, f.store, current.Host, next, allowMove), checkNewHooks(ctx, f.store, current.tenants.Load(), tenants)}
+	wrong = append(wrong, checkNewGrants(current.Host, next, func(_ string, g config.Grant) error {
+		return checkGrantedProcess(ctx, current.Host, g)
+	}))
 	for _, written := range current.Hub.Tenants {
 		before, _ := current.tenants.Load().Get(written.ID)
 		after, stays := tenants.Get(written.ID)
@@ -157,7 +160,12 @@ func (f *follower) try(ctx context.Context, next config.Document, allowMove bool
 		return err
 	}
 	defer discard(trial.Host)
-	return f.checkTransition(ctx, trial.Host, allowMove)
+	if err := f.checkTransition(ctx, trial.Host, allowMove); err != nil {
+		return err
+	}
+	return checkNewGrants(f.current.Load().Host, trial.Host, func(tenant string, g config.Grant) error {
+		return checkGrantedAccount(ctx, trial.Host, tenant, g)
+	})
 }
 
 // reject is for errors that quote no resolved value. It must not redact them: a caller could then test guesses of a secret.

@@ -128,7 +128,7 @@ func feesOf(f config.Fees) tenant.Fees {
 }
 
 func checksOf(t config.Tenant) tenant.Checks {
-	checks := tenant.Checks{ReservedSuspense: t.SuspenseAccounts}
+	checks := tenant.Checks{ReservedSuspense: t.SuspenseAccounts, AccountAttributes: AccountAttributes(t)}
 	for _, band := range t.Checks.ExchangeRates {
 		checks.ExchangeRates = append(checks.ExchangeRates, money.RateBand(band))
 	}

@@ -3,12 +3,14 @@ package decisionlint
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"maps"
 
 	"github.com/payhub/payhub/engine/dmn"
 	"github.com/payhub/payhub/engine/feel"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/authoring/fieldlint"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/rules/decision"
 	"github.com/payhub/payhub/hub/internal/rules/hooks"
@@ -51,15 +53,19 @@ func CheckDeployment(tenants *tenant.Directory, name string, content []byte) err
 		return nil // the engine rejects it, in the words that clients expect
 	}
 	samples := hooks.Samples()
-	samples["hook"]["payment"] = withOwnFields(hooks.SamplePayment(), content)
 	for _, t := range tenants.All() {
+		samples["hook"]["payment"] = withOwnFields(hooks.SampleWith(t.Checks.AccountAttributes), content)
 		uses := decisionUses(t)
 		for _, d := range model.Decisions {
 			use, bound := uses[d.ID]
 			if !bound {
 				continue
 			}
-			if err := Check(model, d.ID, samples[use]); err != nil {
+			err := Check(model, d.ID, samples[use])
+			if unlisted := fieldlint.Unlisted(t, AttributesIn(content)); use == "hook" && len(unlisted) > 0 {
+				err = errors.New(unlisted[0])
+			}
+			if err != nil {
 				return fmt.Errorf("'%s' cannot be a %s of tenant %q: %w", name, use, t.ID, err)
 			}
 		}

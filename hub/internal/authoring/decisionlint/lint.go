@@ -11,6 +11,8 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/engine/dmn"
+	"github.com/payhub/payhub/hub/internal/authoring/fieldlint"
+	"github.com/payhub/payhub/hub/internal/rules/decision"
 	"github.com/payhub/payhub/hub/internal/rules/hooks"
 	"github.com/payhub/payhub/internal/platform/xmltext"
 )
@@ -23,8 +25,9 @@ var (
 // Warnings lists what would fail in a DMN file if it were bound as a hook. It ignores a file that does not read payment.
 func Warnings(model *dmn.Model, content []byte) (warnings []string, err error) {
 	paths, err := paymentPaths(content)
+	sample := HookSample(content)
 	for _, path := range paths { // this also covers the branches that the sample does not take
-		warning := unknownField(path)
+		warning := unknownField(sample["payment"], path)
 		if warning != "" && !slices.Contains(warnings, warning) {
 			warnings = append(warnings, warning)
 		}
@@ -33,11 +36,31 @@ func Warnings(model *dmn.Model, content []byte) (warnings []string, err error) {
 		return warnings, err
 	}
 	for _, d := range model.Decisions {
-		if failure := Check(model, d.ID, hooks.Samples()["hook"]); failure != nil {
+		if failure := Check(model, d.ID, sample); failure != nil {
 			warnings = append(warnings, "it would fail as a hook: "+failure.Error())
 		}
 	}
 	return slices.Compact(warnings), err
+}
+
+// HookSample returns the input of a hook whose tenant lists every attribute that a DMN file reads.
+func HookSample(content []byte) decision.Input {
+	var names []string
+	for _, read := range AttributesIn(content) {
+		names = append(names, read.Name)
+	}
+	sample := hooks.Samples()["hook"]
+	sample["payment"] = hooks.SampleWith(names)
+	return sample
+}
+
+// AttributesIn lists the attributes of accounts that a valid DMN file reads.
+func AttributesIn(content []byte) (reads []fieldlint.Attribute) {
+	expressions, _ := expressionsOf(content) // the file has been parsed
+	for _, expression := range expressions {
+		reads = append(reads, fieldlint.AttributesIn(expression)...)
+	}
+	return reads
 }
 
 // paymentPaths lists the paths into the variable payment that a DMN file reads, each split at its dots.
@@ -52,9 +75,8 @@ func paymentPaths(content []byte) (paths [][]string, err error) {
 }
 
 // unknownField returns the warning about a path such as payment.payee.phone, or "" if a hook gets that field.
-func unknownField(names []string) string {
+func unknownField(value any, names []string) string {
 	path := strings.Join(names, ".")
-	var value any = hooks.SamplePayment()
 	for i := 1; i < len(names); i++ {
 		object := strings.Join(names[:i], ".")
 		fields, isObject := value.(map[string]any)

@@ -19,16 +19,21 @@ var restHeaders = []string{
 var otherRESTInputs = []string{"tenantId", trace.Parent, trace.State, "skipEncoding", "writeTimeoutInSeconds", "groupSetCookieHeaders"}
 
 // ignoredParts finds what an author has written, and nothing reads.
-func ignoredParts(p *bpmn.Process) (found []string) {
+func ignoredParts(p *bpmn.Process) []string {
+	found := ignoredConditions(p)
+	for _, e := range p.Elements {
+		if isREST(e) {
+			found = append(found, located(p, e.ID, ignoredByConnector(p, e)...)...)
+		}
+	}
+	return found
+}
+
+func ignoredConditions(p *bpmn.Process) (found []string) {
 	for _, flow := range p.Flows {
 		decides := flow.Source.Type == bpmn.ExclusiveGateway || flow.Source.Type == bpmn.InclusiveGateway
 		if flow.Condition != nil && !decides {
 			found = append(found, located(p, flow.ID, "its condition is ignored, because it leaves no exclusive or inclusive gateway")...)
-		}
-	}
-	for _, e := range p.Elements {
-		if isREST(e) {
-			found = append(found, located(p, e.ID, ignoredByConnector(p, e)...)...)
 		}
 	}
 	return found

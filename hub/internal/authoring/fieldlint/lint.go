@@ -22,17 +22,30 @@ func Warnings(p *bpmn.Process, isFlow bool) []string {
 	return slices.Concat(findings(p, start), forgottenEqualsSigns(p, start), unimplementedInputs(p), ignoredParts(p))
 }
 
+// Faults lists the [Warnings] that prove a rule of a flow or a hook wrong. Any other process may get variables of any shape.
+func Faults(p *bpmn.Process, isFlow bool) []string {
+	own := assignmentsOf(p).names
+	isHook := readsPayment(p) && (slices.Contains(own, "allowed") || slices.Contains(own, "fee"))
+	if !isFlow && !isHook {
+		return nil
+	}
+	return slices.Concat(findings(p, likelyScope(p, isFlow)), ignoredConditions(p))
+}
+
+func readsPayment(p *bpmn.Process) bool {
+	return slices.ContainsFunc(p.Formulas(), func(f bpmn.Formula) bool { return slices.Contains(f.Expr.Variables(), "payment") })
+}
+
 // likelyScope is that of a hook for a process that reads payment and does not set it. It may as well have a caller that passes further
 // variables, unless it returns a screening's verdict.
 func likelyScope(p *bpmn.Process, isFlow bool) scope {
 	own := assignmentsOf(p).names
-	readsPayment := slices.ContainsFunc(p.Formulas(), func(f bpmn.Formula) bool { return slices.Contains(f.Expr.Variables(), "payment") })
 	switch {
 	case isFlow:
-		return scope{known: withFacts(ofFlow(), p)}
-	case slices.Contains(own, "allowed") && readsPayment:
+		return scope{known: withFacts(ofFlow(), p), hasFacts: true}
+	case slices.Contains(own, "allowed") && readsPayment(p):
 		return hookScope(contract.HookScreening)
-	case !readsPayment:
+	case !readsPayment(p):
 		return scope{known: variables{}}
 	}
 	fees, notification := scope{known: ofHook(contract.HookFees)}, scope{known: ofHook(contract.HookNotification)}
@@ -48,7 +61,11 @@ func CheckHook(t tenant.Tenant, p *bpmn.Process) error {
 		if call.Process != p.ID {
 			continue
 		}
-		if found := findings(p, hookScope(call.Hook)); len(found) > 0 {
+		found := findings(p, hookScope(call.Hook))
+		for _, f := range p.Formulas() {
+			found = append(found, located(p, f.Element, Unlisted(t, AttributesIn(f.Expr.Source()))...)...)
+		}
+		if len(found) > 0 {
 			return fmt.Errorf("the %s hook of tenant %q is faulty: %s", call.Hook, t.ID, strings.Join(found, "; "))
 		}
 	}
@@ -56,7 +73,8 @@ func CheckHook(t tenant.Tenant, p *bpmn.Process) error {
 }
 
 func hookScope(hook string) scope {
-	return scope{known: ofHook(hook), closed: "a hook does not get that variable, and this process does not set it"}
+	const closed = "a hook does not get that variable, and this process does not set it"
+	return scope{known: ofHook(hook), closed: closed, hasFacts: hook != contract.HookNotification}
 }
 
 func located(p *bpmn.Process, id string, problems ...string) (found []string) {
@@ -70,14 +88,25 @@ func located(p *bpmn.Process, id string, problems ...string) (found []string) {
 func findings(p *bpmn.Process, start scope) (found []string) {
 	own := assignmentsOf(p)
 	for _, f := range p.Formulas() {
-		found = append(found, located(p, f.Element, start.at(p, f.Element, own).problems(f.Expr.Reads())...)...)
+		found = append(found, located(p, f.Element, start.of(p, f, own).problems(f.Expr.Reads())...)...)
 	}
 	for _, e := range p.Elements {
 		if isREST(e) {
-			found = append(found, located(p, e.ID, headerProblems(e)...)...)
+			found = append(found, located(p, e.ID, slices.Concat(headerProblems(e), droppedResults(e, start))...)...)
 		}
 	}
 	return slices.Compact(found)
+}
+
+// droppedResults finds the results of a REST task that have the name of one of the hub's facts, which they cannot replace.
+func droppedResults(e *bpmn.Element, start scope) (found []string) {
+	results, _ := resultsOf(e)
+	for _, name := range results {
+		if start.hasFacts && start.known[name] != nil && !mapsConstant(e, name) {
+			found = append(found, "its result "+name+" is dropped, because the hub sets that variable: give it another name")
+		}
+	}
+	return found
 }
 
 // headerProblems checks the expressions that the REST connector evaluates.

@@ -9,6 +9,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/bpmn"
 	"github.com/payhub/payhub/engine/feel"
+	"github.com/payhub/payhub/internal/payment"
 )
 
 // assignments are the variables that a process sets itself.
@@ -83,6 +84,27 @@ func resultsOf(e *bpmn.Element) (names []string, complete bool) {
 	}
 	source := strings.TrimSpace(program.Source())
 	return names, isContext && strings.HasPrefix(source, "{") && strings.HasSuffix(source, "}")
+}
+
+// mapsConstant reports whether the output mappings of an element read a variable of that name which it has received, and not the hub's.
+func mapsConstant(e *bpmn.Element, name string) bool {
+	return len(e.Outputs) > 0 && slices.Contains(payment.Rules().Constant, name)
+}
+
+// of returns the scope of an expression, given that in which the process starts.
+func (s scope) of(p *bpmn.Process, f bpmn.Formula, own assignments) scope {
+	s = s.at(p, f.Element, own)
+	e := p.Element(f.Element)
+	if e != nil && e.Loop != nil {
+		e = e.Loop.Inner
+	}
+	isOutput := e != nil && slices.ContainsFunc(e.Outputs, func(m bpmn.Mapping) bool { return m.Source == f.Expr })
+	for name := range s.known {
+		if isOutput && receivesVariables(e) && mapsConstant(e, name) {
+			s.known[name] = anything
+		}
+	}
+	return s
 }
 
 // at returns the scope of the expressions of an element or a sequence flow, given that in which the process starts.

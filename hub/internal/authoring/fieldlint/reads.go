@@ -15,6 +15,8 @@ type scope struct {
 	known variables
 	// closed says why there are no other variables. It is empty if there may be.
 	closed string
+	// hasFacts is true if no result from outside the model can replace a known variable.
+	hasFacts bool
 }
 
 // problems lists the reads that cannot do what their author means.

@@ -30,12 +30,15 @@ type File struct {
 	Decisions []string `json:"decisions,omitempty"`
 	Forms     []string `json:"forms,omitempty"`
 	Error     string   `json:"error,omitempty"`
-	// Warnings do not prevent a deployment.
+	// Warnings do not make the engine reject the file.
 	Warnings []string `json:"warnings"`
+	// Faults are the warnings that prove a rule wrong. The engine would accept the file, but `payhub deploy` does not.
+	Faults []string `json:"faults,omitempty"`
 
 	models []*bpmn.Process
 	// Model has the decisions of a DMN file.
-	Model *dmn.Model `json:"-"`
+	Model   *dmn.Model `json:"-"`
+	Content []byte     `json:"-"`
 }
 
 // All checks the files of one deployment together. dfsp is the tenant that has replaced the [Placeholder], if any. Once ctx has ended,
@@ -53,7 +56,7 @@ func All(ctx context.Context, resources []sdk.Resource, dfsp string, now time.Ti
 
 // One makes the checks that need no other file.
 func One(r sdk.Resource, dfsp string, now time.Time) File {
-	file := File{File: r.Name, Processes: []string{}, Warnings: []string{}}
+	file := File{File: r.Name, Processes: []string{}, Warnings: []string{}, Content: r.Content}
 	if err := file.read(r, dfsp, now); err != nil {
 		file.Error = err.Error()
 	}
@@ -89,6 +92,7 @@ func lintMoneyTasks(files []File) {
 		for _, p := range files[i].models {
 			files[i].Warnings = append(files[i].Warnings, slices.Concat(found[p], loopWarnings(p, all), selfStarts(p, all))...)
 			files[i].Warnings = append(files[i].Warnings, fieldlint.Warnings(p, moneytask.In(p, find))...)
+			files[i].Faults = append(files[i].Faults, fieldlint.Faults(p, moneytask.In(p, find))...)
 		}
 	}
 }

@@ -33,6 +33,8 @@ payment: {amount: 10 USD}
 cases:
 `
 
+var screenedWithTier = strings.Replace(screened, "{hooks:", "{accountAttributes: [tier], hooks:", 1)
+
 const notListed = `{response: {headers: {ETag: "1"}, body: {listed: false}}}`
 
 func said(r scenario.Result) string {
@@ -140,10 +142,63 @@ func TestAMissingFactStopsThePaymentOfABareTenant(t *testing.T) {
 		"=if listed then", "=if false then", `source="=true"`, `source="=not(answer.body.listed = true)"`))
 }
 
+func TestAResponseThatIsCopiedWholeHidesNoMissingFact(t *testing.T) {
+	cases := screened + `
+  - mocks: {call: {response: {headers: {Content-Type: text/plain}, body: '{"listed":true}'}}}
+    expect: {state: ABORTED, code: SCREENING_REJECTED}
+  - {mocks: {call: {response: {status: 200}}}, expect: {state: RECEIVED, incident: "not valid for its input"}}
+  - {mocks: {call: {response: {body: listed}}}, expect: {state: RECEIVED, incident: resultExpression}}
+  - {mocks: {call: {response: {body: {isListed: true}}}}, expect: {state: RECEIVED, incident: "'listed'"}}
+  - {mocks: {call: {response: {body: {listed: null}}}}, expect: {state: RECEIVED, incident: "'listed'"}}
+  - {mocks: {call: {response: {body: {listed: false, match: null}}}}, expect: {state: COMMITTED}}
+`
+	for _, result := range []string{"=body", "=response.body", `={listed: body.listed, match: get value(body, &quot;match&quot;)}`} {
+		mustPass(t, runScreening(t, cases, "={listed: response.body.listed, tag: headers.ETag}", result,
+			"=if listed then", "=if false then", `source="=true"`, `source="=not(listed = true)"`))
+	}
+	large := `  - mocks: {call: {response: {headers: {ETag: "1"}, body: {listed: true, padding: ` + strings.Repeat("x", 1<<20) + `}}}}
+    expect: {state: ABORTED, code: SCREENING_REJECTED}`
+	mustPass(t, runScreening(t, screened+large))
+}
+
+func TestARESTTaskSendsNothingThatItInherits(t *testing.T) {
+	const outer = `<startEvent id="start"><extensionElements><z:ioMapping><z:output source='={id: "A-77"}' target="body"/>` +
+		`</z:ioMapping></extensionElements></startEvent>`
+	const post = `<z:input source="POST" target="method"/><z:input source="https`
+	cases := screened + `  - mocks: {call: {sent: A-77, response: {headers: {ETag: "1"}, body: {listed: false}}}}
+    expect: {state: COMMITTED}`
+	inherited := runScreening(t, cases, `<startEvent id="start"/>`, outer, `<z:input source="https`, post).Cases[0]
+	if !strings.Contains(said(inherited), `the request of call does not contain "A-77"`) {
+		t.Errorf("a task without a body: %q", said(inherited))
+	}
+	const mapped = `<z:input source="=body" target="body"/>` + post
+	mustPass(t, runScreening(t, cases, `<startEvent id="start"/>`, outer, `<z:input source="https`, mapped))
+}
+
+func TestAListedAttributeMayBeAbsentAndAnUnlistedOneStopsAHook(t *testing.T) {
+	const blocked, byPath = `payment.payeeAccount = "ben"`, "payment.accountAttributes.tier = null"
+	const rejects = "  - expect: {state: ABORTED, code: SCREENING_REJECTED}"
+	mustPass(t, runScreening(t, "settings: init"+screenedWithTier+rejects, blocked, byPath))
+	mustPass(t, runScreening(t, screened+`  - expect: {state: RECEIVED, incident: "there is no field 'tier'"}`, blocked, byPath))
+	misspelt := runScreening(t, "settings: init"+screenedWithTier+rejects, blocked, `get value(payment.accountAttributes, "teir") = null`)
+	if got := said(misspelt.Cases[0]); !strings.Contains(got, "a hub would reject the deployment") || !strings.Contains(got, "teir") {
+		t.Errorf("a hook that reads an unlisted attribute gets %q", got)
+	}
+}
+
+func TestAResultNamesTheFlowThatItsCaseDoesNot(t *testing.T) {
+	const cases = "payment: {amount: 1 USD}\ncases: [expect: {state: COMMITTED}, {flow: payment-between-accounts, expect: {state: COMMITTED}}]"
+	for _, setup := range []string{"", "settings: init\n"} {
+		if got := runScreening(t, setup+cases).Cases; got[0].DefaultFlow != "payment-between-accounts" || got[1].DefaultFlow != "" {
+			t.Errorf("%q: got %+v", setup, got)
+		}
+	}
+}
+
 func TestAStrictHookReadsOptionalFieldsAndOneSpelling(t *testing.T) {
 	condition := `payment.instruction.purpose = "SALA" or payment.accountAttributes.tier = "0" or ` +
 		`payment.payee.partyIdentifier = "27713803912"`
-	mustPass(t, runScreening(t, "settings: init"+screened+`
+	mustPass(t, runScreening(t, "settings: init"+screenedWithTier+`
   - {payment: {payee: "MSISDN:27713803912"}, expect: {state: ABORTED, code: SCREENING_REJECTED}}
   - {payment: {payee: "MSISDN:+27713803912"}, expect: {state: ABORTED, code: SCREENING_REJECTED}}
 `, `payment.payeeAccount = "ben"`, condition))

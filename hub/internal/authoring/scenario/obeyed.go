@@ -30,6 +30,7 @@ var irrelevantSettings = []string{
 	"hub.gateway", "hub.security", "hub.key", "hub.jobWait", "hub.maxJobs", "hub.callbackProxy", "hub.peers",
 	"connectors.plaintextHosts",
 	"connectors.clients", "connectors.secrets", "connectors.http.certificates", "connectors.custom", "connectors.mail", "connectors.webhook",
+	"connectors.plaintextHosts",
 	"tenant.clients", "tenant.conflictStatus", "tenant.country", "tenant.collectionKeys", "tenant.directory",
 	"tenant.signature", "tenant.callbacks", "tenant.accountSystem", "tenant.rails", "tenant.mojaloop", "tenant.gsma", "tenant.mpesa",
 }

@@ -30,10 +30,12 @@ type Report struct {
 
 // Result is that of one case. It has passed if it has no problems.
 type Result struct {
-	File     string   `json:"file"`
-	Name     string   `json:"name"`
-	Problems []string `json:"problems,omitempty"`
-	Warnings []string `json:"warnings,omitempty"`
+	File string `json:"file"`
+	Name string `json:"name"`
+	// DefaultFlow is the flow that has run, if the case names none.
+	DefaultFlow string   `json:"defaultFlow,omitempty"`
+	Problems    []string `json:"problems,omitempty"`
+	Warnings    []string `json:"warnings,omitempty"`
 	// Nulls are the causes of the nulls in the author's expressions.
 	Nulls    []string      `json:"nulls,omitempty"`
 	Duration time.Duration `json:"nanoseconds"`
@@ -163,6 +165,10 @@ func (s *suite) runCase(ctx context.Context, c *testCase, b books, deployed []re
 	}
 	defer disconnect()
 	result.Problems = r.play(ctx)
+	if r.Setup.Flow == "" && len(r.orders) > 0 {
+		first, _ := r.read(ctx, r.orders[0]) // One that cannot be read has no flow to name.
+		result.DefaultFlow = first.view.ProcessID
+	}
 	allowed, forbidden := r.reportNulls()
 	result.Nulls, result.Problems = allowed, append(result.Problems, forbidden...)
 	r.warnOfIgnoredSettings()

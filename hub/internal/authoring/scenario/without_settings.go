@@ -35,9 +35,10 @@ func (r *run) bareHub() Hub {
 	e.Suspense = func(tenant string, currency money.Currency) string {
 		return r.Setup.Tenants[tenant].SuspenseAccounts[string(currency)]
 	}
-	e.Screen = hooks.Screener{Engine: r.client, Evaluate: hooks.EvaluateAt(r.client), Tenants: r.directory}.Screen
+	unlisted := func(string) []string { return nil }
+	e.Screen = hooks.Screener{Engine: r.client, Evaluate: hooks.EvaluateAt(r.client), Attributes: unlisted, Tenants: r.directory}.Screen
 	e.Clock, e.AccountAt = r.engine.clock, grant.Set{}.AccountAt
-	return Hub{Handlers: slices.Concat(e.Handlers(), hooks.Handlers(r.client, r.engine.clock))}
+	return Hub{Handlers: slices.Concat(e.Handlers(), hooks.Handlers(r.client, r.engine.clock, unlisted))}
 }
 
 func (t tenantSpec) systems() (all []tenant.System) {

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -46,7 +48,11 @@ func flowTestCommand(a *kit.App) *cobra.Command {
 }
 
 func printScenarios(w io.Writer, report *scenario.Report, missed bool) {
+	var defaults []string
 	for _, c := range report.Cases {
+		if c.DefaultFlow != "" && !slices.Contains(defaults, c.DefaultFlow) {
+			defaults = append(defaults, c.DefaultFlow)
+		}
 		verdict := "ok  "
 		if len(c.Problems) > 0 {
 			verdict = "FAIL"
@@ -61,6 +67,9 @@ func printScenarios(w io.Writer, report *scenario.Report, missed bool) {
 		for _, warning := range c.Warnings {
 			fmt.Fprintln(w, "        warning: "+warning)
 		}
+	}
+	if len(defaults) > 0 {
+		fmt.Fprintln(w, "the cases that name no flow ran "+strings.Join(defaults, ", "))
 	}
 	for _, c := range report.Coverage {
 		fmt.Fprintf(w, "coverage of %s: %d of %d paths\n", c.Process, c.Paths-len(c.Missed), c.Paths)

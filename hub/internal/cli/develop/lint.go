@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"maps"
 	"slices"
 	"time"
 
@@ -14,7 +15,9 @@ import (
 	"github.com/payhub/payhub/hub/internal/authoring/lint"
 	"github.com/payhub/payhub/hub/internal/cli/flowtest"
 	"github.com/payhub/payhub/hub/internal/cli/kit"
+	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/rules/hooks"
+	"github.com/payhub/payhub/hub/internal/server"
 )
 
 // LintCommand builds `payhub lint`.
@@ -30,22 +33,19 @@ func LintCommand(a *kit.App) *cobra.Command {
 				err = CheckUse(files, use)
 			}
 			if err == nil && settings != "" {
-				err = CheckGrants(files, settings)
+				err = CheckSettings(files, settings)
 			}
 			if err != nil {
 				return err
 			}
-			wrong := len(slices.DeleteFunc(slices.Clone(files), func(f lint.File) bool { return f.Error == "" }))
+			wrong := len(slices.DeleteFunc(slices.Clone(files), func(f lint.File) bool { return f.Error == "" && len(f.Faults) == 0 }))
 			err = a.Print(files, func(w io.Writer) {
 				for _, f := range files {
 					if f.Error != "" {
 						fmt.Fprintln(w, f.Error)
 						continue
 					}
-					fmt.Fprintf(w, "%s: ok, %v\n", f.File, slices.Concat(f.Processes, f.Decisions, f.Forms))
-					for _, warning := range f.Warnings {
-						fmt.Fprintf(w, "  warning: %s\n", warning)
-					}
+					printFindings(w, f)
 				}
 			})
 			if err == nil && wrong > 0 {
@@ -56,18 +56,44 @@ func LintCommand(a *kit.App) *cobra.Command {
 	}
 	c.Flags().StringVar(&dfsp, "dfsp", "", "tenant that replaces the placeholder "+PlaceholderDFSP)
 	c.Flags().StringVar(&use, "as", "", "reject decisions that would fail as a hook, route or reference")
-	c.Flags().StringVar(&settings, "settings", "", "the hub's payhub.yaml, against which the names of grants are checked")
+	c.Flags().StringVar(&settings, "settings", "", "the hub's payhub.yaml, against which the names of grants and attributes are checked")
 	return c
 }
 
-// CheckGrants adds a warning for each grant that a process names, and that no tenant in a settings file has given it.
-func CheckGrants(files []lint.File, settings string) error {
+// printFindings prints the result of a file that the engine would accept.
+func printFindings(w io.Writer, f lint.File) {
+	verdict := "ok"
+	if len(f.Faults) > 0 {
+		verdict = "faulty"
+	}
+	fmt.Fprintf(w, "%s: %s, %v\n", f.File, verdict, slices.Concat(f.Processes, f.Decisions, f.Forms))
+	for _, finding := range f.Warnings {
+		level := "warning"
+		if slices.Contains(f.Faults, finding) {
+			level = "error"
+		}
+		fmt.Fprintf(w, "  %s: %s\n", level, finding)
+	}
+}
+
+// CheckSettings adds a warning for each grant and each attribute of an account that a model names, and that a settings file lacks.
+func CheckSettings(files []lint.File, settings string) error {
 	loaded, err := flowtest.LoadSettings(settings)
 	if err != nil {
 		return kit.Failed("lint", "--settings: "+err.Error(), "")
 	}
 	granted := map[string][]string{}
+	var tenants []lint.Tenant
 	for _, t := range loaded.Hub.Tenants {
+		flows, _, err := t.BoundFlows()
+		if err != nil {
+			return kit.Failed("lint", "--settings: "+err.Error(), "")
+		}
+		binds := slices.Collect(maps.Values(flows))
+		for _, role := range []config.RoleHooks{t.Hooks.Payer, t.Hooks.Payee} {
+			binds = append(binds, role.Screening.Process, role.Screening.Decision, role.Fees.Process, role.Fees.Decision)
+		}
+		tenants = append(tenants, lint.Tenant{ID: t.ID, Binds: binds, Attributes: server.AccountAttributes(t)})
 		for _, g := range t.Grants {
 			if g.Name != "" {
 				granted[g.Process] = append(granted[g.Process], g.Name)
@@ -75,6 +101,7 @@ func CheckGrants(files []lint.File, settings string) error {
 		}
 	}
 	lint.CheckGrants(files, granted)
+	lint.CheckAttributes(files, tenants)
 	return nil
 }
 
@@ -85,6 +112,9 @@ func CheckUse(files []lint.File, use string) error {
 		return kit.Failed("lint", fmt.Sprintf("--as is %q", use), "use hook, route or reference")
 	}
 	for i, f := range files {
+		if use == "hook" && f.Model != nil {
+			sample = decisionlint.HookSample(f.Content)
+		}
 		for _, id := range f.Decisions {
 			if err := decisionlint.Check(f.Model, id, sample); err != nil {
 				files[i].Error = fmt.Sprintf("'%s' cannot be a %s: %v", f.File, use, err)

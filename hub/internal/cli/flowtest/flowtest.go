@@ -56,6 +56,38 @@ func Read(path string) (*Folder, error) {
 	return f, err
 }
 
+// Beside returns what [Read] needs to test the models at some paths: each folder that has scenario files, and the scenario files in the
+// folder of each single model.
+func Beside(paths []string) (suites []string, err error) {
+	for _, path := range paths {
+		info, err := os.Stat(path)
+		if err != nil {
+			return nil, err
+		}
+		if info.IsDir() {
+			names, err := find(os.DirFS(path), scenario.IsFile)
+			if err != nil {
+				return nil, err
+			}
+			if len(names) > 0 {
+				suites = append(suites, path)
+			}
+			continue
+		}
+		entries, err := os.ReadDir(filepath.Dir(path))
+		if err != nil {
+			return nil, err
+		}
+		for _, entry := range entries {
+			if scenario.IsFile(entry.Name()) && !entry.IsDir() {
+				suites = append(suites, filepath.Join(filepath.Dir(path), entry.Name()))
+			}
+		}
+	}
+	slices.Sort(suites)
+	return slices.Compact(suites), nil
+}
+
 // find returns the paths of the files that [server.ReadTree] would read.
 func find(files fs.FS, wanted func(name string) bool) (names []string, err error) {
 	_, err = server.ReadTree(files, func(name string) bool {

@@ -10,6 +10,8 @@ import (
 type Checks struct {
 	// ExchangeRates bound the rates of the exchanges that flows add.
 	ExchangeRates []money.RateBand
+	// AccountAttributes are the only ones that a hook may read.
+	AccountAttributes []string
 	// ReservedSuspense has the suspense accounts, by currency, whose money only an operator may refund.
 	ReservedSuspense map[string]string
 }

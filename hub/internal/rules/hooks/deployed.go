@@ -27,14 +27,26 @@ func (s *Starter) CheckDeployed(ctx context.Context, calls []contract.HookCall) 
 		if _, known := s.deployed.Load(call.Binding); known {
 			continue
 		}
-		switch probed := status.Convert(s.probe(ctx, call.Binding)); probed.Code() {
-		case codes.NotFound:
-			return &BindingError{NotDeployed(call)}
-		case codes.OK, codes.InvalidArgument, codes.FailedPrecondition:
+		switch isDeployed, err := s.IsDeployed(ctx, call.Binding); {
+		case isDeployed:
 			s.deployed.Store(call.Binding, true)
+		case err == nil:
+			return &BindingError{NotDeployed(call)}
 		}
 	}
 	return nil
+}
+
+// IsDeployed reports whether the engine has a process or a decision. An error means that this is unknown.
+func (s *Starter) IsDeployed(ctx context.Context, b contract.Binding) (bool, error) {
+	switch err := s.probe(ctx, b); status.Code(err) {
+	case codes.NotFound:
+		return false, nil
+	case codes.OK, codes.InvalidArgument, codes.FailedPrecondition:
+		return true, nil
+	default:
+		return false, err
+	}
 }
 
 // probe makes a call that fails with NotFound if the binding is not deployed; Zeebe's protocol has no query for that. It starts

@@ -53,9 +53,6 @@ func instructionOf(t payment.Terms, payer, payee payment.Leg) map[string]any {
 	}
 }
 
-// fieldAccountAttributes is the field of a hook's variable payment that has the attributes of its own side's account.
-const fieldAccountAttributes = "accountAttributes"
-
 // fieldOrigin is the field of a hook's variable payment that has the payment's origin.
 const fieldOrigin = "origin"
 
@@ -92,12 +89,13 @@ func paymentFor(call contract.HookCall, r contract.HookRequest) (fields map[stri
 
 // decisionInputs returns the variables of a hook's decision. A declared field that the flow has left out is null. A phone number
 // reaches the same account without its plus sign, so strict screening gets a second input with that spelling.
-func decisionInputs(call contract.HookCall, r contract.HookRequest, amount contract.Amount) ([][]byte, error) {
+func decisionInputs(listed Attributes, call contract.HookCall, r contract.HookRequest, amount contract.Amount) ([][]byte, error) {
 	fields, err := paymentFor(call, r)
 	if err != nil {
 		return nil, err
 	}
 	declare(fields, SamplePayment())
+	listed.declare(fields, call, r)
 	options := map[string]any{record.StrictAmount: amount.Value, record.StrictNames: call.Strict}
 	variables := map[string]any{"payment": fields, "role": call.Role, record.StrictVariable: options}
 	asGiven, err := json.Marshal(variables)
@@ -111,12 +109,13 @@ func decisionInputs(call contract.HookCall, r contract.HookRequest, amount contr
 
 // strictInput returns the variable payment for a strict process, in which a missing field is an incident. It has every declared field,
 // and one spelling of each phone number, because a process cannot be run for both as a decision is.
-func strictInput(call contract.HookCall, r contract.HookRequest) (*json.RawMessage, error) {
+func strictInput(listed Attributes, call contract.HookCall, r contract.HookRequest) (*json.RawMessage, error) {
 	fields, err := paymentFor(call, r)
 	if err != nil {
 		return nil, err
 	}
 	declare(fields, SamplePayment())
+	listed.declare(fields, call, r)
 	trimPlusSigns(fields)
 	text, err := json.Marshal(fields)
 	return new(json.RawMessage(text)), err

@@ -22,11 +22,11 @@ func EvaluateAt(client *sdk.Client) Evaluate {
 }
 
 // Handlers serve the jobs of payment-hooks and payment-notification.
-func Handlers(client *sdk.Client, now func() time.Time) []sdk.Handler {
+func Handlers(client *sdk.Client, now func() time.Time, listed Attributes) []sdk.Handler {
 	evaluate := EvaluateAt(client)
 	return []sdk.Handler{
 		handle(contract.JobHooksRun, func(ctx context.Context, r contract.HookRequest) (contract.HookRun, error) {
-			run, err := Run(ctx, evaluate, r)
+			run, err := Run(ctx, evaluate, listed, r)
 			run.Digest = Digest(r.Hooks)
 			return run, err
 		}),

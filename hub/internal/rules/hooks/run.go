@@ -22,7 +22,7 @@ type Evaluate func(ctx context.Context, decision string, variables []byte) (outp
 
 // Run continues a payment's hooks until one is a process, one rejects the payment, or none is left. It has no side effects but the
 // evaluations, so it may be repeated.
-func Run(ctx context.Context, evaluate Evaluate, r contract.HookRequest) (contract.HookRun, error) {
+func Run(ctx context.Context, evaluate Evaluate, listed Attributes, r contract.HookRequest) (contract.HookRun, error) {
 	amount, err := amountOf(r)
 	if err != nil {
 		return contract.HookRun{}, err
@@ -32,7 +32,7 @@ func Run(ctx context.Context, evaluate Evaluate, r contract.HookRequest) (contra
 		call, output, failure := r.Hooks[run.Index], []byte(r.Output), ""
 		switch {
 		case call.Decision != "":
-			output, failure, err = decide(ctx, evaluate, call, r, amount)
+			output, failure, err = decide(ctx, evaluate, listed, call, r, amount)
 			if status.Code(err) == codes.NotFound {
 				err = &BindingError{NotDeployed(call)}
 			}
@@ -45,7 +45,7 @@ func Run(ctx context.Context, evaluate Evaluate, r contract.HookRequest) (contra
 				run.AccountAttributes = &attributes
 			}
 			if call.StrictProcess {
-				run.StrictInput, err = strictInput(call, r)
+				run.StrictInput, err = strictInput(listed, call, r)
 			}
 			return run, err
 		}
@@ -90,10 +90,10 @@ func amountOf(r contract.HookRequest) (contract.Amount, error) {
 }
 
 // decide evaluates a hook's decision for each of its inputs, until one is not allowed.
-func decide(ctx context.Context, evaluate Evaluate, call contract.HookCall, r contract.HookRequest, amount contract.Amount) (
-	output []byte, failure string, err error,
-) {
-	inputs, err := decisionInputs(call, r, amount)
+func decide(
+	ctx context.Context, evaluate Evaluate, listed Attributes, call contract.HookCall, r contract.HookRequest, amount contract.Amount,
+) (output []byte, failure string, err error) {
+	inputs, err := decisionInputs(listed, call, r, amount)
 	if err != nil {
 		return nil, "", err
 	}

@@ -38,3 +38,13 @@ func Samples() map[string]decision.Input {
 		"reference": decision.ReferenceInput("rail", "1", sampleParty, sampleAmount),
 	}
 }
+
+// SampleWith is [SamplePayment] for an account that has some attributes.
+func SampleWith(attributes []string) map[string]any {
+	sample, values := SamplePayment(), map[string]any{}
+	for _, name := range attributes {
+		values[name] = "1"
+	}
+	sample[fieldAccountAttributes] = values
+	return sample
+}

@@ -39,8 +39,9 @@ func Require(terms payment.Terms, bound []contract.HookCall) (calls []contract.H
 
 // Screener runs screening hooks outside a payment's flow, so that they cover a customer wherever the flow adds one.
 type Screener struct {
-	Engine   Engine
-	Evaluate Evaluate
+	Engine     Engine
+	Evaluate   Evaluate
+	Attributes Attributes
 	// Tenants is called only for a credit at another tenant than the payee's.
 	Tenants func() (*tenant.Directory, error)
 }
@@ -88,7 +89,7 @@ func (s Screener) run(
 	ctx context.Context, request contract.HookRequest, id func(contract.HookCall) string,
 ) (_ contract.HookRun, err error) {
 	for {
-		request.Run, err = Run(ctx, s.Evaluate, request)
+		request.Run, err = Run(ctx, s.Evaluate, s.Attributes, request)
 		if err != nil || request.Run.Process == "" {
 			return request.Run, err
 		}

@@ -1,0 +1,78 @@
+package server
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"reflect"
+	"slices"
+
+	"github.com/payhub/payhub/adapters/ams"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/internal/payment/amscall"
+)
+
+// checkNewGrants checks each grant that next adds or changes. The others are left alone, so that an outage of an account system does not
+// block a change of other settings.
+func checkNewGrants(current, next *Host, check func(tenant string, g config.Grant) error) error {
+	var wrong []error
+	for _, t := range next.Hub.Tenants {
+		var before []config.Grant
+		if i := slices.IndexFunc(current.Hub.Tenants, func(old config.Tenant) bool { return old.ID == t.ID }); i >= 0 {
+			before = current.Hub.Tenants[i].Grants
+		}
+		for i, g := range t.Grants {
+			if slices.ContainsFunc(before, func(old config.Grant) bool { return reflect.DeepEqual(old, g) }) {
+				continue
+			}
+			if err := check(t.ID, g); err != nil {
+				wrong = append(wrong, fmt.Errorf("%s: grants: grant %d: %w", t.ID, i+1, err))
+			}
+		}
+	}
+	return errors.Join(wrong...)
+}
+
+// checkGrantedProcess rejects a grant for a process that is not deployed. Whatever is later deployed under that id would get the grant.
+func checkGrantedProcess(ctx context.Context, h *Host, g config.Grant) error {
+	isDeployed, err := h.starter.IsDeployed(ctx, contract.Binding{Process: g.Process})
+	switch {
+	case err != nil:
+		return fmt.Errorf("it is not known whether the process %q is deployed: %w", g.Process, err)
+	case !isDeployed:
+		return fmt.Errorf("the process %q is not deployed: deploy it first", g.Process)
+	}
+	return nil
+}
+
+// checkGrantedAccount rejects a grant whose fixed account is not known to exist in the currency of its limit.
+func checkGrantedAccount(ctx context.Context, h *Host, tenant string, g config.Grant) error {
+	account := cmp.Or(g.From.Account, g.Payer)
+	if account == "" {
+		return nil
+	}
+	system, err := reachableSystem(h, tenant)
+	if err == nil && system == nil {
+		err = errors.New("this node has not opened its ledger")
+	}
+	if err == nil {
+		ctx, cancel := context.WithTimeout(ctx, amscall.Timeout(system))
+		defer cancel()
+		least := money.Amount{Minor: 1, Currency: money.Currency(g.Limit.Currency)}
+		outcome := system.Validate(ctx, ams.ValidateRequest{Account: ams.Account(account), Direction: ams.DirectionDebit, Amount: least})
+		switch rejection, isRejected := outcome.Rejection(); {
+		case rejection.Code == ams.CodeInsufficientFunds, rejection.Code == ams.CodeAccountFrozen: // it may pay later
+			return nil
+		case isRejected:
+			return fmt.Errorf("the account %q cannot pay in %s: %s", account, g.Limit.Currency, rejection.Code)
+		}
+		err = outcome.Err()
+	}
+	if err != nil {
+		return fmt.Errorf("it is not known whether the account %q exists, so apply the settings again later: %w", account, err)
+	}
+	return nil
+}
