@@ -38,5 +38,5 @@ cases:
     expect: {state: ABORTED, code: OVER_LIMIT}
 
   - name: other currencies are not allowed
-    payment: {amount: 1 EUR, payer: "ACCOUNT_ID:euro-1", payee: "ACCOUNT_ID:euro-2"}
+    payment: {amount: 1 EUR, payer: "ACCOUNT_ID:euro-1", payeeTenant: bluebank, payee: "ACCOUNT_ID:euro-2"}
     expect: {state: ABORTED, code: OVER_LIMIT}

@@ -30,7 +30,8 @@ func TestAConsumerThatWasDownForAnHourRebuildsAllBalances(t *testing.T) {
 
 	var ids []string
 	pay := func(n *fleet.Node, count int, wait string) {
-		const order = `{"from":{"type":"MSISDN","id":"27710101999"},"to":{"type":"MSISDN","id":"27713803912"},"amount":"%d.01","currency":"USD"}`
+		const order = `{"from":{"type":"MSISDN","id":"27710101999"},"to":{"type":"MSISDN","id":"27713803912","institution":"bluebank"},` +
+			`"amount":"%d.01","currency":"USD"}`
 		for range count {
 			var p public.Payment
 			green.call(n.HTTP, "POST /v1/payments", fmt.Sprintf(order, len(ids)), wait, &p)

@@ -63,7 +63,7 @@ func newSwitch(t *testing.T, settings, more map[string]any, flags ...string) *sc
 	front := &front{}
 	hub, err := simhub.New(simhub.Options{
 		Seed: 1, Key: key, Now: front.now, CoreOnly: settings["fxProviders"] != nil, ISO20022: settings["format"] == "iso20022",
-		SignedRemovals: true, NoOnUs: settings["ownCustomersFirst"] != nil,
+		SignedRemovals: true, NoOnUs: true,
 	})
 	if err != nil {
 		t.Fatal(err)

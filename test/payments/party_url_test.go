@@ -24,7 +24,8 @@ func TestAPartyIDStaysOneSegmentOfAURL(t *testing.T) {
 		}))
 		p := dev.Start(t, "", "--hub.tenants", fmt.Sprintf("[greenbank, {id: bluebank, accountSystem: %s}]", settings(server.URL)))
 		to := func(alias string) string {
-			return strings.Replace(dev.TransferBody("1.00", "USD"), `"MSISDN","partyIdentifier":"`+dev.Payee, `"ALIAS","partyIdentifier":"`+alias, 1)
+			return strings.Replace(dev.TransferBody("1.00", "USD"), `"MSISDN","partyIdentifier":"`+dev.Payee,
+				`"ALIAS","fspId":"bluebank","partyIdentifier":"`+alias, 1)
 		}
 		for _, alias := range []string{".", ".."} {
 			if got := p.Post("dots", to(alias)); got.Status != http.StatusBadRequest {

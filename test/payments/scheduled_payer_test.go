@@ -112,3 +112,25 @@ func TestABoundPayerSurvivesARestore(t *testing.T) {
 		shell(t, p)("account list --tenant greenbank", 0, "stranger Ada OPEN 10.00")
 	})
 }
+
+func TestAScheduledPaymentDoesNotPayTheNextHolderOfANumber(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		p := dev.Start(t, "")
+		const movedNumber, laterNumber = "+27710100001", "27710100002"
+		openPayer(t, p, "first", movedNumber[1:])
+		due, want := time.Now().Add(15*time.Second), map[string]string{}
+		for number, part := range map[string]string{movedNumber: "PARTY_CHANGED", laterNumber: `"state":"COMMITTED"`} {
+			order := strings.Replace(dollarFrom("MSISDN:"+dev.Payer), dev.Payee, number+`","institution":"greenbank`, 1)
+			want[createAt(t, p, "/v1/payments", number, fmt.Sprintf(`{%s,"executeAt":%q}`, order, due.Format(time.RFC3339)))] = part
+		}
+		time.Sleep(2 * time.Second)
+		openPayer(t, p, "stranger", movedNumber)
+		openPayer(t, p, "newcomer", laterNumber)
+
+		time.Sleep(time.Until(due) + 5*time.Second)
+		for path, part := range want {
+			expectAt(t, p, path, part)
+		}
+		shell(t, p)("account list --tenant greenbank", 0, "stranger Ada OPEN 10.00")
+	})
+}

@@ -171,8 +171,8 @@ func TestABadDayOnThreeNodes(t *testing.T) {
 		s.killAll()
 		restore()
 	}
-	// The world's tenants keep the defaults that the doctor warns of. Cobalt's slow Fineract would take a minute to reconcile.
-	const accepted = "unbounded-fees,own-customers,outbound,default-payee,reconciliation"
+	// Cobalt's slow Fineract would take a minute to reconcile.
+	const accepted = "reconciliation"
 	s.check(steps, accepted, badday.Amber, badday.Jade)
 	s.addNode()
 	if logs := s.sh("", "cat "+s.bin+"/*.log node-*/payhub.yaml"); strings.Contains(logs, "canary") {

@@ -94,7 +94,8 @@ func (s *hostedSite) leader() (leader int, others []int) {
 	return leader, []int{(leader + 1) % 3, (leader + 2) % 3}
 }
 
-const createPayment = "payhub transfer create --tenant greenbank --payer 27710100001 --payee 27710100002 --amount 1.00 --currency USD --id "
+const createPayment = "payhub transfer create --tenant greenbank --payer 27710100001 --payee 27710100002 --payee-fsp bluebank " +
+	"--amount 1.00 --currency USD --id "
 
 // submit sends payments of 1.00 to a node until it accepts them. A repeated key must get the same payment.
 func (s *hostedSite) submit(node int, keys ...string) {

@@ -206,7 +206,8 @@ func (s *site) openAccounts() {
 // pay sends 10.00 from Ada to Bob under a key, and waits until the operations store lists the payment as committed.
 func (s *site) pay(key string) (id string) {
 	s.t.Helper()
-	const command = "payhub transfer create --tenant greenbank --payer 27710100001 --payee 27710100002 --amount 10.00 --currency USD --id "
+	const command = "payhub transfer create --tenant greenbank --payer 27710100001 --payee 27710100002 --payee-fsp bluebank " +
+		"--amount 10.00 --currency USD --id "
 	id = uuid.FindString(s.until("tenants/greenbank", command+key, "accepted"))
 	testkit.Eventually(s.t, "the payment "+key+" is listed as committed", func() bool { return slices.Contains(s.committed(), id) })
 	return id

@@ -112,7 +112,6 @@ func TestHarmfulSettingsAreRejected(t *testing.T) {
 			{tenantsWith(acme + `, gsma: {apiKey: "{{secrets.MISSING}}"}`), "MISSING"},
 			{tenantsWith(acme + `, scheme: "{{secrets.WORD}}"`), "greenbank.scheme is not a secret"},
 			{tenantsWith("rails: []"), "the rail greenbank/acme has open payments, and would be removed"},
-			{"hub: {tenants: [greenbank, bluebank, redbank]}", `would stop paying "bluebank" by default`},
 			{moved, "would get another address"},
 			{"hub: {tenants: [bluebank]}", "the account system of greenbank has open payments"},
 		} {

@@ -133,6 +133,9 @@ func (p *payer) play(ctx context.Context, r row, number int) (id string, err err
 		r.idType = "MSISDN"
 	}
 	payee := map[string]any{"partyIdType": r.idType, "partyIdentifier": r.id}
+	if r.idType == "ACCOUNT_ID" {
+		payee["fspId"] = "ttkpayeefsp"
+	}
 	currency := "USD"
 	if r.abroad {
 		currency = "KES"

@@ -44,7 +44,8 @@ func newCluster(t *testing.T, binary string) *cluster {
 	// The release needs this on nodes without the role connectors, and an upgraded site still has it in its file.
 	must(t, os.WriteFile(file, []byte("hub: {defaultFlows: legs}"), 0o600))
 	nodes, err := fleet.New(fleet.Plan{Binary: binary, Folder: dir, Nodes: 3, Partitions: 3, Factor: 3, Settings: map[string]string{
-		"hub.tenants": "[greenbank, bluebank]", "engine.idempotency.retention": century, "engine.heartbeat": "500ms", "config": file,
+		"hub.tenants": "[{id: greenbank, defaultPayee: bluebank}, {id: bluebank, defaultPayee: greenbank}]", "config": file,
+		"engine.idempotency.retention": century, "engine.heartbeat": "500ms",
 	}})
 	must(t, err)
 	t.Cleanup(func() {

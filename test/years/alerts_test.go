@@ -50,7 +50,7 @@ func TestAFailingAPIAlertsOnlyDuringItsOutage(t *testing.T) {
 			prometheus := s.scrape()
 			prometheus.traffic = func() {
 				for range 3 {
-					s.expectRefusal("recover", client, "transfer create --tenant greenbank --amount 1 --currency USD",
+					s.expectRefusal("recover", client, "transfer create --tenant greenbank --payee-fsp bluebank --amount 1 --currency USD",
 						"--payer", s.payer, "--payee", s.payee)
 				}
 			}

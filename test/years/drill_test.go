@@ -71,7 +71,7 @@ func TestADrillReachesNothing(t *testing.T) {
 		}
 		s.expectRefusal("This is a drill", admin+inDrill, "doctor")
 		s.expectRefusal("is not available. This is a drill", client+inDrill,
-			"transfer create --tenant greenbank --amount 1 --currency USD --payer", s.payer, "--payee", s.payee)
+			"transfer create --tenant greenbank --payee-fsp bluebank --amount 1 --currency USD --payer", s.payer, "--payee", s.payee)
 		s.stop()
 		if calls := core.calls.Load() + receiver.calls.Load(); calls > 0 {
 			t.Errorf("the drill has made %d calls", calls)

@@ -35,7 +35,8 @@ func (s *site) balances() string {
 
 // schedule orders a payment of 7.00 for later.
 func (s *site) schedule(in time.Duration) {
-	s.post("/v1/payments", "scheduled", `{"from": {"type": "MSISDN", "id": "`+s.payer+`"}, "to": {"type": "MSISDN", "id": "`+s.payee+`"},
+	s.post("/v1/payments", "scheduled", `{"from": {"type": "MSISDN", "id": "`+s.payer+`"},
+		"to": {"type": "MSISDN", "id": "`+s.payee+`", "institution": "bluebank"},
 		"amount": "7.00", "currency": "USD", "executeAt": "`+time.Now().Add(in).UTC().Format(time.RFC3339)+`"}`)
 }
 
@@ -48,7 +49,8 @@ func (s *site) expectStop() {
 		s.until(reason, operator, "work list")
 	}
 	s.expectRefusal(reason, admin, "doctor")
-	s.expectRefusal(reason, client, "transfer create --tenant greenbank --amount 1.00 --currency USD --payer", s.payer, "--payee", s.payee)
+	s.expectRefusal(reason, client, "transfer create --tenant greenbank --payee-fsp bluebank --amount 1.00 --currency USD",
+		"--payer", s.payer, "--payee", s.payee)
 	s.expectRefusal("only a restored one", operator, "backup recover --reason test")
 	time.Sleep(70 * time.Second)
 	if after := s.balances(); after != before {

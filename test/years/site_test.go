@@ -245,7 +245,7 @@ func (s *site) openCustomers() {
 // order sends a payment's request, which may be a repeat, and returns its id.
 func (s *site) order(key string) string {
 	s.t.Helper()
-	const command = "transfer create --tenant greenbank --amount 1.00 --currency USD"
+	const command = "transfer create --tenant greenbank --payee-fsp bluebank --amount 1.00 --currency USD"
 	return uuid.FindString(s.until("accepted", client, command, "--payer", s.payer, "--payee", s.payee, "--id", key))
 }
 

@@ -122,7 +122,7 @@ func TestInitAsksForWhatIsMissing(t *testing.T) {
 		t.Fatalf("%+v", r)
 	}
 	for _, want := range []string{
-		`defaultPayee: "bluebank"`, `{role: operator, certificates: ["ada"]}`, `"a.invalid:26501"`,
+		`{role: operator, certificates: ["ada"]}`, `"a.invalid:26501"`,
 	} {
 		if text := readInitFile(t, dir, "node-0/payhub.yaml"); !strings.Contains(text, want) {
 			t.Errorf("no %s in\n%s", want, text)

@@ -1,7 +1,6 @@
 package config
 
 import (
-	"fmt"
 	"slices"
 )
 
@@ -26,24 +25,4 @@ func (c *Config) TenantIDs() (ids []string) {
 		ids = append(ids, t.ID)
 	}
 	return ids
-}
-
-// DefaultPayeeWarnings describes the tenants whose requests without a payee institution fail, or will fail once a tenant is added. Only
-// a pair of local tenants are each other's default payee without the setting.
-func (c *Config) DefaultPayeeWarnings() (warnings []string) {
-	local := slices.DeleteFunc(slices.Clone(c.Hub.Tenants), func(t Tenant) bool { return t.Scheme == "mojaloop" })
-	if len(local) < 2 {
-		return nil
-	}
-	for i, t := range local {
-		switch {
-		case t.DefaultPayee != "":
-		case len(c.Hub.Tenants) == 2:
-			warnings = append(warnings, fmt.Sprintf("tenant %q pays %q by default only because they are the only two tenants; "+
-				"once a third is added, its payments that name no payee institution get 400", t.ID, local[1-i].ID))
-		default:
-			warnings = append(warnings, fmt.Sprintf("tenant %q has no defaultPayee, so its payments that name no payee institution get 400", t.ID))
-		}
-	}
-	return warnings
 }

@@ -19,19 +19,6 @@ func TestARoleOfAnUnknownTenantIsRejected(t *testing.T) {
 	}
 }
 
-func TestAnImplicitDefaultPayeeIsReportedBeforeAndAfterAThirdTenant(t *testing.T) {
-	for want, tenants := range map[string][]Tenant{
-		"":                      {{ID: "a"}, {ID: "b", Scheme: "mojaloop"}},
-		"once a third is added": {{ID: "a"}, {ID: "b", DefaultPayee: "a"}},
-		`"c" has no default`:    {{ID: "a", DefaultPayee: "b"}, {ID: "b", DefaultPayee: "b"}, {ID: "c"}},
-	} {
-		got := (&Config{Hub: Hub{Tenants: tenants}}).DefaultPayeeWarnings()
-		if len(got) != min(1, len(want)) || !strings.Contains(strings.Join(got, ""), want) {
-			t.Errorf("want %q, got %q", want, got)
-		}
-	}
-}
-
 func TestPinsAreSplitFromFlows(t *testing.T) {
 	flows, pins, err := Tenant{
 		ID: "a", Flows: map[string]string{"payout": "out-{dfspid}@3", "refund": "back@v1.2", "collection": "in"},

@@ -54,11 +54,6 @@ func watchBindings(h *Host, tenants *tenant.Directory, store *ops.Store) *bindin
 			}
 		}
 	})
-	for _, warning := range n.DefaultPayeeWarnings() {
-		if !n.dev {
-			n.log.Warn(warning + ": set defaultPayee")
-		}
-	}
 	onFileChange(n, b.reload)
 	return b
 }

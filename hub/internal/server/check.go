@@ -51,9 +51,6 @@ func CheckStart(ctx context.Context, loaded *config.Loaded, warn func(string)) e
 	}
 	if h.HasRole("hub") || h.HasRole("connectors") {
 		checkTenants(h, note)
-		for _, warning := range h.DefaultPayeeWarnings() {
-			warn(warning + ": set defaultPayee")
-		}
 		if !h.HasRole("gateway") && h.Hub.Gateway == "" {
 			warn("hub.gateway is empty and this node has no gateway of its own; a start needs one of the two")
 		}

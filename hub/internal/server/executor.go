@@ -27,6 +27,7 @@ func newExecutor(h *Host, systems systemsByTenant) *executor.Executor {
 	e.Screen = newScreener(h).Screen
 	e.Suspense = suspenseAccounts(h.Hub.Tenants)
 	e.Reserved = func(tenant, account string) bool { return slices.Contains(reserved[tenant], account) }
+	e.Income = ownAccounts(h, incomeAccounts)
 	e.Escrow = func(tenant, account string) bool { return slices.Contains(escrow[tenant], account) }
 	e.AccountAttributes = listedAttributes(h)
 	tallies := velocity.Tallies{Engine: h.Client, Heads: &velocity.Heads{}, Retention: e.Retention}
@@ -39,6 +40,21 @@ func newExecutor(h *Host, systems systemsByTenant) *executor.Executor {
 	debtors := &returns.Debtors{Read: h.archive.Debts, Now: h.now, Log: h.log}
 	e.Receivables = returns.Collector{Engine: h.Client, Refunds: h.refunds, Debtors: debtors}
 	return e
+}
+
+// ownAccounts returns whether an account is among those that list returns for its tenant.
+func ownAccounts(h *Host, list func(config.Tenant) []string) func(tenant, account string) bool {
+	accounts := map[string][]string{}
+	for _, t := range h.Hub.Tenants {
+		accounts[t.ID] = list(t)
+	}
+	return func(tenant, account string) bool { return account != "" && slices.Contains(accounts[tenant], account) }
+}
+
+// incomeAccounts lists the accounts that get a tenant's fees and the cents of its loans.
+func incomeAccounts(t config.Tenant) []string {
+	accounts := slices.AppendSeq([]string{t.Hooks.Payer.FeeAccount, t.Hooks.Payee.FeeAccount}, maps.Values(t.Fees.Accounts))
+	return slices.AppendSeq(accounts, maps.Values(t.LoanCentsAccounts))
 }
 
 // suspenseAccounts returns the lookup of a tenant's suspense account for a currency.

@@ -3,7 +3,9 @@ package server
 import (
 	"context"
 	"fmt"
+	"maps"
 	"regexp"
+	"slices"
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams"
@@ -63,6 +65,9 @@ func startRailJobs(h *Host, c *places.Configured, intake places.Intake) {
 func newValidator(h *Host) places.Validator {
 	return places.Validator{
 		Collections: places.Collections{Engine: h.Client, WithLegs: journal.WithLegs},
+		Internal: ownAccounts(h, func(t config.Tenant) []string {
+			return slices.AppendSeq(incomeAccounts(t), maps.Values(t.SuspenseAccounts))
+		}),
 		System: func(tenant string) (ams.System, error) {
 			if !h.HasRole("connectors") {
 				return nil, places.ErrNoSystems

@@ -33,9 +33,12 @@ func (s safeguards) Recovered(ctx context.Context, accepted time.Time) error {
 	return s.barrier.Check(ctx, accepted)
 }
 
-func (s safeguards) BindPayer(ctx context.Context, p *payment.Payment, lookUp payers.Lookup) (*payers.Binding, error) {
+func (s safeguards) BindParty(ctx context.Context, p *payment.Payment, leg string, lookUp payers.Lookup) (*payers.Binding, error) {
 	if err := s.Recovered(ctx, time.UnixMilli(p.History.AcceptedAt)); err != nil {
 		return nil, err
+	}
+	if leg == payment.PayeeLeg { // The payee may have the payer's phone number, at another institution.
+		return payers.Order{Engine: s.host.Client, Tenant: p.Terms.Owner(), ID: p.Terms.TransactionID + "/payee"}.Bind(ctx, p.Terms.Payee, lookUp)
 	}
 	order := payers.Order{Engine: s.host.Client, Tenant: p.Terms.Tenant, ID: p.Terms.TransactionID}
 	return order.Bind(ctx, p.Terms.Payer, lookUp)

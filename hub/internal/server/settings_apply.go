@@ -92,7 +92,7 @@ func (f *follower) checkOffline(ctx context.Context, next config.Document, allow
 	return f.checkTransition(ctx, h, allowMove)
 }
 
-// checkTransition rejects settings that would strand open payments, or make the requests fail that work now.
+// checkTransition rejects settings that would strand open payments, or whose flows and hooks could not run.
 func (f *follower) checkTransition(ctx context.Context, next *Host, allowMove bool) error {
 	current := f.current.Load()
 	tenants, err := tenantsOf(next.node, next.Hub.Tenants)
@@ -103,15 +103,6 @@ func (f *follower) checkTransition(ctx context.Context, next *Host, allowMove bo
 	wrong = append(wrong, checkNewGrants(current.Host, next, func(_ string, g config.Grant) error {
 		return checkGrantedProcess(ctx, current.Host, g)
 	}))
-	for _, written := range current.Hub.Tenants {
-		before, _ := current.tenants.Load().Get(written.ID)
-		after, stays := tenants.Get(written.ID)
-		_, payeeStays := tenants.Get(before.DefaultPayee)
-		implied := written.DefaultPayee == "" && payeeStays // only a pair of tenants pay each other without the setting
-		if implied && stays && after.DefaultPayee == "" {
-			wrong = append(wrong, fmt.Errorf("tenant %q would stop paying %q by default: set its defaultPayee", written.ID, before.DefaultPayee))
-		}
-	}
 	planned := &bindings{tenants: tenants, store: f.store, starter: current.starter}
 	for _, warning := range planned.addedWarnings(ctx, current.listWarnings()) {
 		wrong = append(wrong, errors.New(warning))

@@ -11,7 +11,7 @@ import (
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
-	"github.com/payhub/payhub/hub/internal/orders/payroll"
+	"github.com/payhub/payhub/internal/payment/partyid"
 )
 
 // schemeFlows are the default payment flows, by scheme.
@@ -20,8 +20,7 @@ var schemeFlows = map[string]string{
 	tenant.SchemeMojaloop: contract.PaymentPayout,
 }
 
-// tenantsOf applies the defaults and returns the directory. Two tenants of the local scheme, if they are the only ones, are each other's
-// default payee.
+// tenantsOf applies the defaults and returns the directory.
 func tenantsOf(n *node, configured []config.Tenant) (*tenant.Directory, error) {
 	list := make([]tenant.Tenant, len(configured))
 	for i, t := range configured {
@@ -71,10 +70,22 @@ func tenantsOf(n *node, configured []config.Tenant) (*tenant.Directory, error) {
 		}
 		withoutSuccessor(&list[i], t)
 	}
-	if len(list) == 2 && list[0].Scheme == tenant.SchemeLocal && list[1].Scheme == tenant.SchemeLocal {
-		list[0].DefaultPayee, list[1].DefaultPayee = cmp.Or(list[0].DefaultPayee, list[1].ID), cmp.Or(list[1].DefaultPayee, list[0].ID)
+	if n.dev || n.options.mocks != nil {
+		pairSamples(list)
 	}
 	return tenant.New(list...)
+}
+
+// pairSamples states the default payees of the two sample tenants of payhub dev and of scenarios, whose customers pay each other.
+func pairSamples(list []tenant.Tenant) {
+	other := map[string]string{"greenbank": "bluebank", "bluebank": "greenbank"}
+	isOwn := func(t tenant.Tenant) bool { return other[t.ID] == "" || t.Scheme != tenant.SchemeLocal }
+	if len(list) != len(other) || slices.ContainsFunc(list, isOwn) {
+		return
+	}
+	for i, t := range list {
+		list[i].DefaultPayee = cmp.Or(t.DefaultPayee, other[t.ID])
+	}
 }
 
 // timesOf returns a tenant's timeouts.
@@ -137,7 +148,7 @@ func checksOf(t config.Tenant) tenant.Checks {
 
 // checkCodes validates the countries and currencies that a tenant's settings name.
 func checkCodes(t config.Tenant) error {
-	if t.Country != "" && !payroll.IsCountry(t.Country) {
+	if t.Country != "" && !partyid.IsCountry(t.Country) {
 		return fmt.Errorf("country is %q: must be two capital letters of ISO 3166-1, such as KE", t.Country)
 	}
 	return cmp.Or(checkCurrencies("suspenseAccounts", t.SuspenseAccounts), checkCurrencies("loanCentsAccounts", t.LoanCentsAccounts))

@@ -40,8 +40,8 @@ type Installation struct {
 
 // tenant is a tenant's entry in the configuration.
 type tenant struct {
-	ID, DefaultPayee, Ledger string
-	Systems                  []accountSystem
+	ID, Ledger string
+	Systems    []accountSystem
 }
 
 // plan is what the templates read.
@@ -100,12 +100,8 @@ func (p *plan) addTenants() (err error) {
 		p.Schemas, p.Password = []string{"payhub_operations", "payhub_previous"}, db.password
 		p.Store, p.Database = db.in(p.Schemas[0]), db.address.String()
 	}
-	for i, id := range p.Tenants {
-		// The default payee is written out, so that adding a tenant changes nothing for the others.
-		t := tenant{ID: id, DefaultPayee: id, Systems: p.AccountSystems.of(id)}
-		if len(p.Tenants) == 2 {
-			t.DefaultPayee = p.Tenants[1-i]
-		}
+	for _, id := range p.Tenants {
+		t := tenant{ID: id, Systems: p.AccountSystems.of(id)}
 		if db != nil {
 			schema := "payhub_ledger_" + strings.NewReplacer(".", "_", "-", "_").Replace(strings.ToLower(id))
 			if slices.Contains(p.Schemas, schema) {

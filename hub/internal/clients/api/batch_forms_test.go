@@ -74,9 +74,12 @@ func TestFilesAsPeopleSaveThem(t *testing.T) {
 		"Windows-1252":         {with("wages", "caf\xe9"), "1 27713803912 1.50 USD café"},
 		"phone with spaces":    {with("27713803912", "+27 (0)71 380-3912"), "1 +27713803912 1.50 USD wages"},
 		"IBAN in groups":       {with("msisdn,27713803912", "iban,de89 3704 0044 0532 0130 00"), "1 DE89370400440532013000 1.50 USD wages"},
-		"digits kept as text":  {with("msisdn,27713803912", `account id,"=""00123"""`), "1 00123 1.50 USD wages"},
-		"column of names":      {with("note", "note,Employee Name", "wages", "wages,Ada"), paid},
-		"signatures":           {header + wage + "\r\nPrepared by: Ada\r\nApproved by,Grace,,Date,2026-05-31,,,\r\n", paid},
+		"digits kept as text": {
+			with("msisdn,27713803912", `account id,"=""00123"""`, "note", "note,payee_dfsp_id", "wages", "wages,bluebank"),
+			"1 00123 1.50 USD wages",
+		},
+		"column of names": {with("note", "note,Employee Name", "wages", "wages,Ada"), paid},
+		"signatures":      {header + wage + "\r\nPrepared by: Ada\r\nApproved by,Grace,,Date,2026-05-31,,,\r\n", paid},
 		"note like a signature": {"note," + with(",note", "", "\n1", "\nApproved by Ada,1",
 			",wages", ""), "1 27713803912 1.50 USD Approved by Ada"},
 		"column of banks":       {with("note", "note,Bank name", "wages", "wages,oldbank"), "!line 1, column 9 has a name that is not"},
@@ -144,10 +147,10 @@ func workbook(t *testing.T, change func(f *excelize.File, set func(cell string, 
 			t.Fatal(err)
 		}
 	}
-	names := strings.Split(strings.TrimSpace(header), ",")
+	names := append(strings.Split(strings.TrimSpace(header), ","), "payee_dfsp_id")
 	check(f.SetCellValue("Sheet1", "A1", "Wages"))
 	check(f.SetSheetRow("Sheet1", "A3", &names))
-	check(f.SetSheetRow("Sheet1", "A4", &[]any{1, "msisdn", 27710101999, "account_id", 27713803912, 1.5, "USD", "wages"}))
+	check(f.SetSheetRow("Sheet1", "A4", &[]any{1, "msisdn", 27710101999, "account_id", 27713803912, 1.5, "USD", "wages", "bluebank"}))
 	change(f, func(cell string, value any, format string) {
 		check(f.SetCellValue("Sheet1", cell, value))
 		if format != "" {

@@ -75,7 +75,8 @@ func (h *hub) kept() (rows []contract.BatchRow, order contract.BatchOrder) {
 
 func TestAFileBecomesABatch(t *testing.T) {
 	h := newHub(t)
-	file := columns + line("r-1") + "1,r-2,,ACCOUNT_ID,a-1,accountnumber,b-1,0.07,USD,\"rent, \"\"may\"\"\"\n" + "2,r-3,closedloop,msisdn,27710101999,msisdn,27713803912,1.005,KWD,\n"
+	file := columns + line("r-1") + "1,r-2,,ACCOUNT_ID,a-1,email,b@example.org,0.07,USD,\"rent, \"\"may\"\"\"\n" +
+		"2,r-3,closedloop,msisdn,27710101999,msisdn,27713803912,1.005,KWD,\n"
 	got := h.batch(file)
 	path, _ := got.json["PollingPath"].(string)
 	if got.status != 202 || !strings.HasPrefix(path, "/batch/Summary/") || got.json["SuggestedCallbackSeconds"] != "120" {
@@ -84,7 +85,9 @@ func TestAFileBecomesABatch(t *testing.T) {
 	rows, order := h.kept()
 	text, _ := json.Marshal(rows)
 	want := `[{"row":1,"requestId":"r-1","payer":{"partyIdType":"MSISDN","partyIdentifier":"27710101999"},"payee":{"partyIdType":"MSISDN","partyIdentifier":"27713803912"},"payeeTenant":"bluebank","amount":{"amount":"10.50","currency":"USD"},"note":"wages"},` +
-		`{"row":2,"requestId":"r-2","payer":{"partyIdType":"ACCOUNT_ID","partyIdentifier":"a-1"},"payee":{"partyIdType":"ACCOUNT_ID","partyIdentifier":"b-1"},"payeeTenant":"bluebank","amount":{"amount":"0.07","currency":"USD"},"note":"rent, \"may\""},` +
+		`{"row":2,"requestId":"r-2","payer":{"partyIdType":"ACCOUNT_ID","partyIdentifier":"a-1"},` +
+		`"payee":{"partyIdType":"EMAIL","partyIdentifier":"b@example.org"},` +
+		`"payeeTenant":"bluebank","amount":{"amount":"0.07","currency":"USD"},"note":"rent, \"may\""},` +
 		`{"row":3,"requestId":"r-3","payer":{"partyIdType":"MSISDN","partyIdentifier":"27710101999"},"payee":{"partyIdType":"MSISDN","partyIdentifier":"27713803912"},"payeeTenant":"bluebank","amount":{"amount":"1.005","currency":"KWD"}}]`
 	if string(text) != want {
 		t.Errorf("got  %s\nwant %s", text, want)

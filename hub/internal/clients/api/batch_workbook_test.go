@@ -10,9 +10,8 @@ import (
 // twoPayments returns a workbook with payments in lines 4 and 5, and an empty column payee_dfsp_id in I, after change has edited it.
 func twoPayments(t *testing.T, change func(f *excelize.File) error) string {
 	t.Helper()
-	return workbook(t, func(f *excelize.File, set func(string, any, string)) {
-		set("I3", "payee_dfsp_id", "")
-		err := f.SetSheetRow("Sheet1", "A5", &[]any{2, "msisdn", 27710101999, "account_id", 27713803913, 2, "USD", "bonus"})
+	return workbook(t, func(f *excelize.File, _ func(string, any, string)) {
+		err := f.SetSheetRow("Sheet1", "A5", &[]any{2, "msisdn", 27710101999, "msisdn", 27713803913, 2, "USD", "bonus"})
 		if err == nil {
 			err = change(f)
 		}

@@ -129,7 +129,8 @@ func TestStartVariablesOfAGSMATransaction(t *testing.T) {
 	}
 	for name, want := range map[string]string{
 		"payer": `{"partyIdType":"MSISDN","partyIdentifier":"27710101999"}`, "payee": `{"partyIdType":"ACCOUNT_ID","partyIdentifier":"w-1"}`,
-		"partyIdType": `"ACCOUNT_ID"`, "partyId": `"w-1"`, "note": `"rent"`, "clientRefId": `"ref-7"`, "payeeTenantId": `"bluebank"`, "scenario": `"TRANSFER"`,
+		"partyIdType": `"ACCOUNT_ID"`, "partyId": `"w-1"`, "note": `"rent"`, "clientRefId": `"ref-7"`,
+		"payeeTenantId": `""`, "scenario": `"TRANSFER"`,
 	} {
 		if string(v[name]) != want {
 			t.Errorf("%s is %s", name, v[name])

@@ -18,6 +18,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/internal/rules/lookup"
 	"github.com/payhub/payhub/internal/auth"
+	"github.com/payhub/payhub/internal/payment/partyid"
 	"github.com/payhub/payhub/internal/payment/public"
 	"github.com/payhub/payhub/internal/platform/retry"
 )
@@ -71,7 +72,14 @@ func (h parties) limit(r *rest.Request) error {
 func (h parties) lookUp(ctx context.Context, caller tenant.Tenant, party public.Party, currency string) (lookup.Result, error) {
 	id, at := party.Identifier(), party.Institution
 	id.FSP = ""
+	id, err := caller.Dial(id)
+	if err != nil {
+		return lookup.Result{}, rest.Invalid("id", "%v", err)
+	}
 	if route, routed := caller.RouteFor(id, currency); routed && at == "" {
+		if route.MayReachStranger(id, party.BankCode) {
+			return lookup.Result{}, rest.Invalid("institution", "is missing: %v", tenant.ErrLocalIdentifier)
+		}
 		at = route.Rails[0]
 	}
 	if caller.HasRail(at) {
@@ -80,12 +88,14 @@ func (h parties) lookUp(ctx context.Context, caller tenant.Tenant, party public.
 	if party.BankCode != "" {
 		return lookup.Result{}, rest.Invalid("bankCode", "needs a rail: name one as institution")
 	}
-	if caller.Scheme == tenant.SchemeMojaloop && at != caller.ID {
-		return h.atScheme(ctx, caller.ID, party.Identifier())
-	}
-	holder, err := h.Tenants.Payee(caller, at)
+	holder, err := h.Tenants.Payee(caller, id, at)
 	if err != nil {
 		return lookup.Result{}, rest.Invalid("institution", "must be a tenant of this hub, or one of the rails %v", caller.Rails)
+	}
+	isOwn := at == caller.ID || at == "" && id.Type == partyid.Account
+	if caller.Scheme == tenant.SchemeMojaloop && !isOwn {
+		id.FSP = party.Institution
+		return h.LookUpAtScheme(ctx, caller.ID, id)
 	}
 	return lookup.AtTenant(ctx, h.Engine, caller.ID, holder.ID, id, currency)
 }
@@ -94,8 +104,15 @@ func (h parties) lookUp(ctx context.Context, caller tenant.Tenant, party public.
 // query share one request to the oracle.
 type ConfirmHolder func(ctx context.Context, tenant string, found contract.Party, query int64) (contract.SchemeAnswer, error)
 
-// LookUpAtScheme finds a party over a tenant's Mojaloop scheme.
+// LookUpAtScheme finds a party over a tenant's Mojaloop scheme. Like a payment, a lookup that names no DFSP tries the own customers first.
 func (a *API) LookUpAtScheme(ctx context.Context, tenantID string, party contract.Party) (lookup.Result, error) {
+	if party.FSP == "" {
+		own, err := lookup.AtTenant(ctx, a.Engine, tenantID, tenantID, party, "")
+		isElsewhere := own.IsRejected() && (own.Code == contract.CodePartyNotFound || partyid.IsGlobal(party))
+		if err != nil || !isElsewhere {
+			return own, err
+		}
+	}
 	return parties{API: a}.atScheme(ctx, tenantID, party)
 }
 

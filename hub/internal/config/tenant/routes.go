@@ -8,6 +8,7 @@ import (
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/payment/partyid"
 )
 
 // Route sends the payments whose caller names no institution to rails.
@@ -22,6 +23,21 @@ type Route struct {
 	Collections bool
 }
 
+// MayReachStranger reports whether a payee needs its institution although the route matches it. Without a bank code, an identifier that is
+// not global may be another party's on each rail. A Mojaloop scheme has a directory for all of them but the ids of accounts.
+func (r Route) MayReachStranger(payee contract.Party, bankCode string) bool {
+	hasDirectory := payee.Type != partyid.Account && r.Decision == "" && slices.Equal(r.Rails, []string{SchemeMojaloop})
+	return !partyid.IsGlobal(payee) && bankCode == "" && !hasDirectory
+}
+
+// Dial returns a party whose phone number, if it has one, is read as it would be dialled in the tenant's country.
+func (t Tenant) Dial(party contract.Party) (_ contract.Party, err error) {
+	if party.Type == partyid.Phone {
+		party.ID, err = partyid.InternationalPhone(t.Country, party.ID)
+	}
+	return party, err
+}
+
 // RouteFor returns the matching route with the longest prefix, and of those the first. It ignores the routes for collections.
 func (t Tenant) RouteFor(payee contract.Party, currency string) (best Route, found bool) {
 	return t.bestRoute(payee, currency, false)
@@ -33,8 +49,9 @@ func (t Tenant) CollectionRouteFor(payer contract.Party, currency string) (best 
 }
 
 func (t Tenant) bestRoute(party contract.Party, currency string, collections bool) (best Route, found bool) {
+	party, _ = t.Dial(party) // The order's validation rejects an ambiguous number.
 	for _, r := range t.Routes {
-		begins := r.Prefix == "" || party.Type == "MSISDN" && strings.HasPrefix(strings.TrimPrefix(party.ID, "+"), r.Prefix)
+		begins := r.Prefix == "" || party.Type == partyid.Phone && strings.HasPrefix(partyid.Digits(party.ID), r.Prefix)
 		inCurrency := r.Currency == "" || r.Currency == currency
 		if r.Collections == collections && begins && inCurrency && (!found || len(r.Prefix) > len(best.Prefix)) {
 			best, found = r, true

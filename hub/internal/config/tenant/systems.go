@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment/partyid"
 )
 
 // System is a further account system of a tenant. The ids of its accounts begin with its own, as in roster:1042.
@@ -23,10 +24,7 @@ func (s System) has(party contract.Party) bool {
 	if s.Match == nil {
 		return len(s.PartyTypes) > 0
 	}
-	if party.Type == "MSISDN" { // The plus sign is optional, and must not choose another system.
-		party.ID = strings.TrimPrefix(party.ID, "+")
-	}
-	return s.Match.MatchString(party.ID)
+	return s.Match.MatchString(partyid.Canonical(party).ID)
 }
 
 // SystemOfAccount returns the id of the further account system that has an account; "" for the default one.

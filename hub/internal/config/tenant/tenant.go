@@ -15,6 +15,7 @@ import (
 	"sync/atomic"
 
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment/partyid"
 )
 
 // The schemes.
@@ -86,8 +87,7 @@ type Tenant struct {
 	// Hooks are the processes and decisions that its payments run.
 	Hooks contract.Hooks
 
-	// DefaultPayee is the tenant whose customer is paid when the caller does not name the institution; empty means
-	// that the caller has to.
+	// DefaultPayee is the tenant whose customer is paid when the caller does not name the institution. See [Directory.Payee].
 	DefaultPayee string
 
 	// ConflictStatus is the HTTP status when a key is used again for another request: 409, or 400 as in Payment Hub
@@ -97,7 +97,7 @@ type Tenant struct {
 	// LatePolicy says what happens by itself when a payment's success comes after its end; empty leaves it to a person.
 	LatePolicy contract.LatePolicy
 
-	// Country is the code of ISO 3166-1 by which national phone numbers in its payrolls are read. It may be empty.
+	// Country is the code of ISO 3166-1 by which national phone numbers in its orders are read. It may be empty.
 	Country string
 
 	// CollectionRepeats is how often a flow may try a failed collection again.
@@ -205,15 +205,11 @@ func (t Tenant) unknownPurpose() string {
 }
 
 // Local makes the directory of tenants that pay each other inside one hub by one flow, each with an account system of
-// the same kind. Of exactly two tenants each is the other's default payee.
+// the same kind.
 func Local(flow, accountSystem string, ids ...string) (*Directory, error) {
 	var tenants []Tenant
-	for i, id := range ids {
-		t := Tenant{ID: id, Flow: flow, Scheme: SchemeLocal, AccountSystem: accountSystem}
-		if len(ids) == 2 {
-			t.DefaultPayee = ids[1-i]
-		}
-		tenants = append(tenants, t)
+	for _, id := range ids {
+		tenants = append(tenants, Tenant{ID: id, Flow: flow, Scheme: SchemeLocal, AccountSystem: accountSystem})
 	}
 	return New(tenants...)
 }
@@ -255,16 +251,19 @@ func (d *Directory) All() []Tenant {
 	return out
 }
 
-// Payee finds whose customer is paid: the institution that the caller named, else the payer's default payee.
-func (d *Directory) Payee(payer Tenant, fsp string) (Tenant, error) {
-	if fsp == "" {
-		fsp = payer.DefaultPayee
+// Payee finds whose customer a party is: that of the institution which the caller has named, or else of the caller's default payee.
+// A default that is another tenant applies only to global identifiers, because any other one may be a stranger's there.
+func (d *Directory) Payee(caller Tenant, party contract.Party, fsp string) (Tenant, error) {
+	if fsp == "" && (caller.DefaultPayee == caller.ID || partyid.IsGlobal(party)) {
+		fsp = caller.DefaultPayee
 	}
-	if payer.Scheme == SchemeMojaloop {
-		return Tenant{ID: fsp, Scheme: SchemeMojaloop}, nil // the scheme knows its participants, and finds the payee's when none is named
-	}
-	if fsp == "" {
-		return Tenant{}, fmt.Errorf("tenant %q has no default payee institution (name it as payee.fspId or X-PayeeDFSP-ID)", payer.ID)
+	switch {
+	case caller.Scheme == SchemeMojaloop && (fsp != "" || party.Type != partyid.Account):
+		return Tenant{ID: fsp, Scheme: SchemeMojaloop}, nil // The scheme knows its participants, and finds the party's if none is named.
+	case fsp == "" && !partyid.IsGlobal(party):
+		return Tenant{}, ErrLocalIdentifier
+	case fsp == "":
+		return Tenant{}, fmt.Errorf("tenant %q has no default payee institution: name one, or set the tenant's defaultPayee", caller.ID)
 	}
 	t, ok := d.Get(fsp)
 	if !ok {
@@ -272,3 +271,6 @@ func (d *Directory) Payee(payer Tenant, fsp string) (Tenant, error) {
 	}
 	return t, nil
 }
+
+// ErrLocalIdentifier means that a party cannot be found without the name of its institution.
+var ErrLocalIdentifier = errors.New("an identifier of this type may belong to another customer at each institution")

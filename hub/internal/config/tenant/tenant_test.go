@@ -1,6 +1,7 @@
 package tenant_test
 
 import (
+	"cmp"
 	"strings"
 	"testing"
 	"time"
@@ -9,39 +10,46 @@ import (
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 )
 
-func TestTwoLocalTenantsPayEachOther(t *testing.T) {
-	d, err := tenant.Local("local-transfer", "ledger", "greenbank", "bluebank")
+func TestThePayeesInstitutionIsNeverGuessed(t *testing.T) {
+	const refused, byScheme = "refused", ""
+	d, err := tenant.Local("f", "ledger", "green", "blue")
 	if err != nil {
 		t.Fatal(err)
 	}
-	green, ok := d.Get("greenbank")
-	if !ok || green.Flow != "local-transfer" || green.ConflictStatus != 409 {
-		t.Fatalf("%+v", green)
-	}
-	for fsp, want := range map[string]string{"": "bluebank", "bluebank": "bluebank", "greenbank": "greenbank"} {
-		if payee, err := d.Payee(green, fsp); err != nil || payee.ID != want {
-			t.Errorf("payee institution %q: %v %v, want %s", fsp, payee.ID, err, want)
+	for _, c := range []struct{ scheme, defaultPayee, partyType, named, want string }{
+		{tenant.SchemeLocal, "", "MSISDN", "", refused},
+		{tenant.SchemeLocal, "", "ACCOUNT_ID", "", refused},
+		{tenant.SchemeLocal, "", "ACCOUNT_ID", "blue", "blue"},
+		{tenant.SchemeLocal, "", "MSISDN", "red", refused},
+		{tenant.SchemeLocal, "blue", "MSISDN", "", "blue"},
+		{tenant.SchemeLocal, "blue", "MSISDN", "green", "green"},
+		{tenant.SchemeLocal, "blue", "ACCOUNT_ID", "", refused},
+		{tenant.SchemeLocal, "blue", "ALIAS", "", refused},
+		{tenant.SchemeLocal, "green", "ACCOUNT_ID", "", "green"},
+		{tenant.SchemeMojaloop, "", "ALIAS", "", byScheme},
+		{tenant.SchemeMojaloop, "", "ACCOUNT_ID", "", refused},
+		{tenant.SchemeMojaloop, "blue", "ACCOUNT_ID", "", refused},
+		{tenant.SchemeMojaloop, "green", "ACCOUNT_ID", "", "green"},
+		{tenant.SchemeMojaloop, "", "ACCOUNT_ID", "red", "red"},
+	} {
+		caller, _ := d.Get("green")
+		caller.Scheme, caller.DefaultPayee = c.scheme, cmp.Or(c.defaultPayee, caller.DefaultPayee)
+		payee, err := d.Payee(caller, contract.Party{Type: c.partyType, ID: "1001"}, c.named)
+		if err != nil {
+			payee.ID = refused
 		}
-	}
-	if _, err := d.Payee(green, "redbank"); err == nil {
-		t.Error("an unknown institution is accepted")
-	}
-	if all := d.All(); len(all) != 2 || all[1].ID != "bluebank" {
-		t.Errorf("%v", all)
-	}
-	if _, ok := d.Get("redbank"); ok {
-		t.Error("Get makes tenants up")
+		if payee.ID != c.want {
+			t.Errorf("%+v gives %q, %v", c, payee.ID, err)
+		}
 	}
 }
 
-func TestOneOfManyHasToNameThePayeesInstitution(t *testing.T) {
-	d, err := tenant.Local("f", "ledger", "a", "b", "c")
-	if err != nil {
-		t.Fatal(err)
-	}
-	a, _ := d.Get("a")
-	if _, err := d.Payee(a, ""); err == nil || !strings.Contains(err.Error(), "payee.fspId") {
-		t.Error(err)
+func TestARouteMatchesEachSpellingOfAPhoneNumber(t *testing.T) {
+	owner := tenant.Tenant{Country: "KE", Routes: []tenant.Route{{Prefix: "2547", Rails: []string{"wallets"}}}}
+	for _, written := range []string{"254712000112", "+254712000112", "00254712000112", "0712000112"} {
+		if _, found := owner.RouteFor(contract.Party{Type: "MSISDN", ID: written}, "KES"); !found {
+			t.Errorf("%s has no route", written)
+		}
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/rules/payers"
 	"github.com/payhub/payhub/internal/payment"
 )
@@ -20,7 +21,7 @@ func runDue(ctx context.Context, d *delivery) (Verdict, error) {
 		}
 	}
 	if d.Now < p.Terms.ExecuteAt {
-		return d.wait(nil, payment.Age(d.Now, p.Terms.ExecuteAt), "the payment is scheduled"), nil
+		return awaitDue(ctx, d), nil
 	}
 	if d.Due == nil {
 		return Verdict{}, errors.New("this executor cannot run scheduled payments")
@@ -45,11 +46,11 @@ func runDue(ctx context.Context, d *delivery) (Verdict, error) {
 func bindPayer(ctx context.Context, d *delivery) (v Verdict, ends bool) {
 	p := d.payment
 	isDue := d.Now >= p.Terms.ExecuteAt
-	bound, err := d.safeguards.BindPayer(ctx, p, func() (payers.Binding, error) {
+	bound, err := d.safeguards.BindParty(ctx, p, payment.PayerLeg, func() (payers.Binding, error) {
 		if isDue { // Only a stored binding counts now.
 			return payers.Binding{}, payers.ErrNoResponse
 		}
-		return lookUpPayer(ctx, d)
+		return lookUpHolder(ctx, d, *p.Leg(payment.PayerLeg))
 	})
 	switch {
 	case isDue && errors.Is(err, payers.ErrNoResponse):
@@ -73,12 +74,49 @@ func bindPayer(ctx context.Context, d *delivery) (v Verdict, ends bool) {
 	return d.again(payment.Report{Payer: payer}), true
 }
 
-// lookUpPayer is a [payers.Lookup] through the queue of the account system.
-func lookUpPayer(ctx context.Context, d *delivery) (payers.Binding, error) {
-	leg := *d.payment.Leg(payment.PayerLeg)
+// awaitDue binds the payee of a payment that is not due yet, and waits.
+func awaitDue(ctx context.Context, d *delivery) Verdict {
+	p := d.payment
+	pause := payment.Age(d.Now, p.Terms.ExecuteAt)
+	// A Mojaloop payment looks its payee up only once, and its hooks must see the holder of the due date.
+	if payee := *p.Leg(payment.PayeeLeg); mayChangeHands(p, payee) && payee.Rail != tenant.SchemeMojaloop && p.Failure == nil {
+		_, err := d.safeguards.BindParty(ctx, p, payee.ID, func() (payers.Binding, error) { return lookUpHolder(ctx, d, payee) })
+		if err != nil {
+			pause = min(pause, payment.PollBackoff(p.History.AcceptedAt, d.Now))
+		}
+	}
+	return d.wait(nil, pause, "the payment is scheduled")
+}
+
+// mayChangeHands reports whether a leg pays an alias that may have another holder when its payment is due.
+func mayChangeHands(p *payment.Payment, l payment.Leg) bool {
+	return p.Terms.ExecuteAt != 0 && l.ID == payment.PayeeLeg && isOrdered(l) && l.Account == "" && payers.IsAlias(l.Party)
+}
+
+// checkHolder rejects the lookup of a payee whose alias had another account, or on a rail another name, when the payment was accepted.
+func checkHolder(ctx context.Context, d *delivery, l payment.Leg, now lookedUp) lookedUp {
+	if now.State != rail.Done || !mayChangeHands(d.payment, l) {
+		return now
+	}
+	stored := func() (payers.Binding, error) { return payers.Binding{}, payers.ErrNoResponse }
+	before, err := d.safeguards.BindParty(ctx, d.payment, l.ID, stored)
+	switch {
+	case errors.Is(err, payers.ErrNoResponse): // Its place has not responded before the due date.
+	case err != nil:
+		return lookedUp{Result: rail.Result{Reason: "the payee's earlier lookup cannot be read"}}
+	case before == nil:
+	case before.Account != "" && before.Account != now.Account, l.OnRail() && !sameName(before.Name, now.Name):
+		const reason = "the payee's identifier has another holder than when the payment was accepted"
+		now.Result = rail.Result{State: rail.Rejected, Code: contract.CodePartyChanged, Reason: reason}
+	}
+	return now
+}
+
+// lookUpHolder is a [payers.Lookup] through the queue of a leg's place.
+func lookUpHolder(ctx context.Context, d *delivery, leg payment.Leg) (payers.Binding, error) {
 	at := d.placeAt(leg.Place)
 	found := at.find(ctx, at.read(laneLookup, lookupTicket(d.payment, leg.ID)), place.recheck, &leg)
-	if found.Account == "" && found.State != rail.Rejected {
+	if found.Account == "" && found.State != rail.Rejected && found.State != rail.Done {
 		return payers.Binding{}, payers.ErrNoResponse
 	}
 	return payers.Binding{Account: found.Account, Name: found.Name}, nil

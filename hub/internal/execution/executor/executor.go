@@ -67,6 +67,8 @@ type OwnAccounts struct {
 	Reserved func(tenant, account string) bool
 	// Escrow reports whether an account has only money in escrow. It may be nil.
 	Escrow func(tenant, account string) bool
+	// Income reports whether an account gets the tenant's fees, or the cents of its loans. It may be nil.
+	Income func(tenant, account string) bool
 	// LoanCents returns the account that gets the cents of a loan's payout; empty if there is none. It may be nil.
 	LoanCents func(ctx context.Context, tenant string, currency money.Currency) (string, error)
 }

@@ -114,7 +114,7 @@ func lookUpAll(ctx context.Context, d *delivery, legs []payment.Leg) []lookedUp 
 		if payment.Unpriced(d.payment) {
 			l.Amount = money.Amount{Currency: d.payment.Terms.Conversion.From}
 		}
-		lookups[i] = sync.OnceValue(func() lookedUp { return d.lookUp(ctx, l) })
+		lookups[i] = sync.OnceValue(func() lookedUp { return checkHolder(ctx, d, l, d.lookUp(ctx, l)) })
 		if l.ID == payment.PayerLeg && !l.OnRail() {
 			d.payer = lookups[i]
 		}

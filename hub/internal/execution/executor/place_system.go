@@ -116,6 +116,11 @@ func (s systemPlace) findAndQuote(ctx context.Context, l *payment.Leg) lookedUp 
 		found.Result = rail.Result{State: rail.Rejected, Code: contract.CodeUnsupported, Reason: reason}
 		return found
 	}
+	if s.depositsIncome(l, found.Account) {
+		const reason = "the account gets the tenant's own income, and no payer's deposit"
+		found.Result = rail.Result{State: rail.Rejected, Code: contract.CodeUnsupported, Reason: reason}
+		return found
+	}
 	found.State = rail.Done
 	return s.quote(ctx, l, found)
 }
@@ -176,6 +181,14 @@ func (s systemPlace) fillsSuspense(l *payment.Leg, account string) bool {
 		return false
 	}
 	return t.Refund == nil && t.ReturnOf == "" && s.Reserved(s.at.Tenant, account)
+}
+
+// depositsIncome reports whether a payer's reference would turn its money into the tenant's income, where no open item would have it.
+// An operator who books a statement's row has seen the account.
+func (s systemPlace) depositsIncome(l *payment.Leg, account string) bool {
+	t := s.payment.Terms
+	isReported := t.Kind == payment.KindIncoming && t.Received != "" && !t.Evidence.Row
+	return s.Income != nil && isReported && l.Side == payment.Credit && isOrdered(*l) && s.Income(s.at.Tenant, account)
 }
 
 // recheck rejects only an account that can take no part. Funds and limits are for the operation itself, which may hold them already.

@@ -8,10 +8,8 @@ import (
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/partyid"
 )
-
-// globalPartyTypes identify one party whatever its bank is.
-var globalPartyTypes = []string{"MSISDN", "EMAIL", "IBAN"}
 
 // DropsBankCode reports whether a rail would ignore a bank code that the party's identifier needs, and so might reach a stranger with
 // the same number. A rail that declares no required fields may be older than bank codes, and still gets the payments that it always got.
@@ -22,7 +20,7 @@ func DropsBankCode(can rail.Capabilities, kind rail.Kind, party contract.Party, 
 
 // NeedsBankCode reports whether a party has a bank code without which its identifier may be a stranger's.
 func NeedsBankCode(party contract.Party, stated payment.Profile) bool {
-	return stated.BankCode != "" && !slices.Contains(globalPartyTypes, party.Type)
+	return stated.BankCode != "" && !partyid.IsGlobal(party)
 }
 
 var (
@@ -59,7 +57,7 @@ func checkFit(ctx context.Context, d *delivery, l *payment.Leg, railID string) r
 		return railFits
 	case DropsBankCode(can, kind, l.Party, stated):
 		return misfit("the rail %s does not read bank codes", railID)
-	case !can.ReadsBankCodes(kind) && slices.Contains(globalPartyTypes, l.Party.Type):
+	case !can.ReadsBankCodes(kind) && partyid.IsGlobal(l.Party):
 		return railFits
 	}
 	// The code is one of the first rail of the route that reads any.

@@ -16,8 +16,8 @@ type Safeguards interface {
 	// Recovered returns an error while a payment that was accepted at a time must wait for the recovery after a restore. The zero time
 	// stands for any payment.
 	Recovered(ctx context.Context, accepted time.Time) error
-	// BindPayer is [payers.Order.Bind] for a scheduled payment.
-	BindPayer(ctx context.Context, p *payment.Payment, lookUp payers.Lookup) (*payers.Binding, error)
+	// BindParty is [payers.Order.Bind] for the payer's or the payee's leg of a scheduled payment.
+	BindParty(ctx context.Context, p *payment.Payment, leg string, lookUp payers.Lookup) (*payers.Binding, error)
 	// Claim is [claim.Acquire].
 	Claim(ctx context.Context, c claim.Claimant) (payment.Claim, error)
 	// ClaimLateReceipt is for collections under rules without claims. It returns the id of the payment that gets the money of a
@@ -53,8 +53,8 @@ type Alone struct{}
 // Recovered implements [Safeguards].
 func (Alone) Recovered(context.Context, time.Time) error { return nil }
 
-// BindPayer implements [Safeguards].
-func (Alone) BindPayer(_ context.Context, _ *payment.Payment, lookUp payers.Lookup) (*payers.Binding, error) {
+// BindParty implements [Safeguards].
+func (Alone) BindParty(_ context.Context, _ *payment.Payment, _ string, lookUp payers.Lookup) (*payers.Binding, error) {
 	found, err := lookUp()
 	if found.Account == "" {
 		return nil, err

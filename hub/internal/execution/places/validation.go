@@ -29,6 +29,8 @@ const validationTimeout = 10 * time.Second
 // Validator checks an incoming payment before the provider takes the customer's money. It stores nothing.
 type Validator struct {
 	Collections Collections
+	// Internal reports whether an account is one of the tenant's own, which takes no deposits. It may be nil.
+	Internal func(tenant, account string) bool
 	// System returns the reads of a tenant's account systems, or an error if this node cannot call them.
 	System func(tenant string) (ams.System, error)
 	// TransactionID returns the id that the payment will have once it is reported.
@@ -68,7 +70,7 @@ func (v Validator) Validate(ctx context.Context, on *Configured, in rail.Incomin
 		Payer: contract.PartyDetails{Party: in.Payer, Name: in.PayerName, BankCode: in.PayerBankCode},
 		Payee: contract.PartyDetails{Party: contract.Party{Type: "ACCOUNT_ID", ID: in.Account}},
 	})
-	outcome := validatePayee(ctx, system, on, in)
+	outcome := v.validatePayee(ctx, system, on, in)
 	if rejection, rejected := outcome.Rejection(); rejected {
 		return Validation{Code: contract.Code(rejection.Code), Reason: amscall.Reason(rejection)}, nil
 	}
@@ -79,7 +81,7 @@ func (v Validator) Validate(ctx context.Context, on *Configured, in rail.Incomin
 	return Validation{Valid: true, Name: holder.Name}, nil
 }
 
-func validatePayee(ctx context.Context, system ams.System, on *Configured, in rail.Incoming) ams.Outcome[ams.Party] {
+func (v Validator) validatePayee(ctx context.Context, system ams.System, on *Configured, in rail.Incoming) ams.Outcome[ams.Party] {
 	account, party := on.Payee(ctx, in)
 	if party.ID != "" {
 		outcome := amscall.FindParty(ctx, system, party)
@@ -88,6 +90,9 @@ func validatePayee(ctx context.Context, system ams.System, on *Configured, in ra
 			return outcome
 		}
 		account = string(found.Account)
+	}
+	if v.Internal != nil && v.Internal(on.Place.Tenant, account) {
+		return ams.Rejected[ams.Party](ams.CodeAccountNotFound, "the account takes no deposits")
 	}
 	request := ams.ValidateRequest{Account: ams.Account(AsTyped(account)), Direction: ams.DirectionCredit, Amount: in.Amount}
 	request.Amount.Minor = max(request.Amount.Minor, 1) // An account system validates only a positive amount.

@@ -3,18 +3,18 @@ package batch
 import (
 	"context"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/payment/partyid"
 )
 
 // PartyKey is equal for the rows that name the same party.
 type PartyKey struct{ kind, id, subID, institution, bankCode string }
 
 func partyKey(p contract.Party) PartyKey {
-	return PartyKey{kind: p.Type, id: strings.TrimPrefix(p.ID, "+"), subID: p.SubID}
+	return PartyKey{kind: p.Type, id: partyid.Canonical(p).ID, subID: p.SubID}
 }
 
 // PayerKey returns the key of a row's payer.

@@ -22,6 +22,7 @@ type FlowOrder struct {
 // SubmitForFlow is [Service.Submit] for a flow. The payment always has legs, and it waits for a place that is down. Its hash is that of
 // the content alone.
 func (s *Service) SubmitForFlow(ctx context.Context, o FlowOrder) error {
+	o.dial(&o.Payee, FieldPayeeID)
 	if err := o.admissible(s.Now()); err != nil {
 		return err
 	}

@@ -84,6 +84,10 @@ func (s *Service) resolved(ctx context.Context, o Order) (Order, error) {
 		payer := d.PayerOf(names.Program)
 		o.Payer.Type, o.Payer.ID = payer.Type, payer.ID
 	}
+	o.dial(&o.Payer, FieldPayerID)
+	if names.Beneficiary.ID == "" { // A beneficiary's id may only look like a phone number.
+		o.dial(&o.Payee, FieldPayeeID)
+	}
 	if err := o.admissible(s.Now()); err != nil || names == (contract.ResolvedFrom{}) {
 		return o, err
 	}
@@ -123,7 +127,8 @@ func (o Order) paying(payee directory.Payee) (Order, error) {
 	}
 	o.Payee = contract.Party{Type: payee.Type, ID: payee.ID, FSP: payee.Institution}
 	to.Name, to.BankCode, to.BankCodeOptional = cmp.Or(to.Name, payee.Name), payee.BankCode, false
-	return o, v.Err()
+	o.dial(&o.Payee, FieldResolvedID)
+	return o, cmp.Or(v.Err(), o.Rejection)
 }
 
 // errNotRepeated is the rejection that [Service.unlessRepeated] returns for a new order which is yet to be resolved.

@@ -105,6 +105,17 @@ func (o Order) named() string {
 	return cmp.Or(o.Via, o.Payee.FSP)
 }
 
+// dial gives a phone number of the order its international form, or sets the order's rejection. The hash keeps the caller's spelling.
+func (o *Order) dial(party *contract.Party, field Field) {
+	if !MSISDN.MatchString(party.ID) {
+		return
+	}
+	var err error
+	if *party, err = o.Tenant.Dial(*party); err != nil && o.Rejection == nil {
+		o.Rejection = invalid(Malformed, field, "%v", err)
+	}
+}
+
 // collectsOn returns the rail or the scheme of a collection.
 func (o Order) collectsOn() string { return cmp.Or(o.RoutedRail, o.Via) }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -20,6 +21,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/rules/hooks"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
+	"github.com/payhub/payhub/internal/payment/partyid"
 )
 
 // RailsFor returns the rails that pay a payee: the one that is named, or those of the tenant's route if nothing is named.
@@ -68,10 +70,13 @@ func (s *Service) route(o Order, id string) (Request, error) {
 func (s *Service) routeTransfer(o Order, r *Request) (err error) {
 	named := o.named()
 	route, onRail := RailsFor(o.Tenant, named, o.Payee, o.Amount.Currency)
+	if onRail && named == "" && route.MayReachStranger(o.Payee, o.Instruction.To.BankCode) {
+		return missingInstitution(o.Tenant, tenant.ErrLocalIdentifier)
+	}
 	// Only the scheme converts, so the other rails of its route cannot take a conversion.
 	schemeConverts := o.converts() && route.Decision == "" && slices.Contains(route.Rails, tenant.SchemeMojaloop)
 	if !onRail || schemeConverts {
-		institution, err := s.payeeInstitution(o.Tenant, named)
+		institution, err := s.payeeInstitution(o)
 		if err != nil {
 			return err
 		}
@@ -98,19 +103,23 @@ func (r *Request) payOut(route tenant.Route) {
 	}
 }
 
-// payeeInstitution returns the tenant, the scheme's participant or the rail with a name, or the caller's default.
-func (s *Service) payeeInstitution(caller tenant.Tenant, named string) (string, error) {
-	payee, err := s.Tenants.Payee(caller, named)
+// payeeInstitution returns the tenant, the scheme's participant or the rail that an order names, or the caller's default.
+func (s *Service) payeeInstitution(o Order) (string, error) {
+	named := o.named()
+	payee, err := s.Tenants.Payee(o.Tenant, o.Payee, named)
 	switch {
-	case caller.HasRail(named):
+	case o.Tenant.HasRail(named):
 		return named, nil
 	case err == nil:
 		return payee.ID, nil
 	case named == "":
-		const missing = "is missing: tenant %q has no default payee institution%s"
-		return "", invalid(Unroutable, FieldPayeeInstitution, missing, caller.ID, railsHint(caller))
+		return "", missingInstitution(o.Tenant, err)
 	}
-	return "", invalid(Unroutable, FieldPayeeInstitution, "is invalid: %v%s", err, railsHint(caller))
+	return "", invalid(Unroutable, FieldPayeeInstitution, "is invalid: %v%s", err, railsHint(o.Tenant))
+}
+
+func missingInstitution(caller tenant.Tenant, cause error) error {
+	return invalid(Unroutable, FieldPayeeInstitution, "is missing: %v%s", cause, railsHint(caller))
 }
 
 func railsHint(t tenant.Tenant) string {
@@ -135,7 +144,8 @@ func routeToInstitution(o Order, r *Request, institution string) (err error) {
 	case institution == o.Tenant.ID && SameParty(o.Payer, o.Payee):
 		return invalid(SameParties, FieldPayee, "is the payer")
 	}
-	r.Terms.PayeeTenant, r.Counterparty, r.NamesDFSP = institution, institution, !unnamed
+	r.Terms.PayeeTenant, r.Counterparty = institution, institution
+	r.NamesDFSP = !unnamed || o.Payee.Type == partyid.Account // Its default is the tenant itself, and no scheme may overrule that.
 	switch mustStop := o.Confirm || r.Terms.ExecuteAt != 0; {
 	case !mustStop: // a flow without legs would not stop, so it must not start
 		r.Observed = &Observed{FeesOnTop: overScheme && o.Details.AmountType == "RECEIVE"}
@@ -173,7 +183,10 @@ const (
 
 // routeRequest sends a request to pay to the payer's institution. Its instance moves no money: the payer's consent starts a transfer.
 func (s *Service) routeRequest(o Order, r Request) (Request, error) {
-	payer, err := s.Tenants.Payee(o.Tenant, o.Payer.FSP) // the other institution, here the payer's
+	payer, err := s.Tenants.Payee(o.Tenant, o.Payer, o.Payer.FSP) // the other institution, here the payer's
+	if errors.Is(err, tenant.ErrLocalIdentifier) {
+		return r, invalid(WrongPayerInstitution, FieldPayerInstitution, "is missing: %v", err)
+	}
 	if err != nil && o.SharedKey {
 		// The same request with a rail is a collection.
 		return r, invalid(WrongPayerInstitution, FieldPayerInstitution, "must be a tenant of this hub, or one of the rails %v", o.Tenant.Rails)

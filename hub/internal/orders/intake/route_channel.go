@@ -8,6 +8,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/rules/hooks"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/partyid"
 )
 
 // GSMA is what an order of one of Payment Hub EE's GSMA routes has besides.
@@ -29,8 +30,10 @@ func (s *Service) routeGSMA(o Order, r *Request) error {
 		return routeGSMAOnRail(o, r)
 	}
 	flow, noFlow := FlowFor(o.Tenant, g.Purpose, "{subType}", g.SubType, "{type}", g.Type, "{amsName}", g.AMSName)
-	institution, err := s.payeeInstitution(o.Tenant, o.named())
-	if strings.HasPrefix(flow, flows.GSMATransfer) { // the wallet is at the provider, and no tenant is paid
+	institution, err := s.payeeInstitution(o)
+	// A wallet is at the provider, and no tenant is paid. A tenant's own flow may pay one too, and gets no institution to guess with.
+	mayBeWallet := err != nil && o.named() == "" && !partyid.IsGlobal(o.Payee) && !hasLegs(flow)
+	if strings.HasPrefix(flow, flows.GSMATransfer) || mayBeWallet {
 		institution, err = "", nil
 	}
 	if err != nil {

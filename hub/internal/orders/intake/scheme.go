@@ -12,6 +12,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
+	"github.com/payhub/payhub/hub/internal/execution/executor"
 	"github.com/payhub/payhub/hub/internal/rules/hooks"
 	"github.com/payhub/payhub/internal/payment"
 )
@@ -76,7 +77,13 @@ func (s *Starter) bypassScheme(ctx context.Context, r *Request) error {
 		return nil
 	}
 	payee := r.Terms.Payee
-	payee.FSP = cmp.Or(payee.FSP, r.Terms.PayeeTenant, r.Counterparty)
+	named := cmp.Or(r.Terms.PayeeTenant, r.Counterparty)
+	if named != tenant.SchemeMojaloop && (r.NamesDFSP || named != owner.DefaultPayee) {
+		payee.FSP = cmp.Or(payee.FSP, named)
+	}
+	if payee.FSP == "" && executor.NeedsBankCode(payee, r.Terms.To) { // The own customer with that identifier is not at that bank.
+		return nil
+	}
 	if own, err := s.OwnCustomer(ctx, owner.ID, payee, r.Terms.Amount.Currency); !own {
 		return err
 	}

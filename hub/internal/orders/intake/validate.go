@@ -8,6 +8,7 @@ import (
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/payment/partyid"
 	"github.com/payhub/payhub/internal/platform/postal"
 )
 
@@ -47,9 +48,7 @@ func OneLine(text string) string {
 
 // SameParty reports whether two identifiers of one institution name the same party.
 func SameParty(a, b contract.Party) bool {
-	if a.Type == "MSISDN" {
-		a.ID, b.ID = strings.TrimPrefix(a.ID, "+"), strings.TrimPrefix(b.ID, "+")
-	}
+	a, b = partyid.Canonical(a), partyid.Canonical(b)
 	return a.Type == b.Type && a.ID == b.ID && a.SubID == b.SubID
 }
 

@@ -61,7 +61,7 @@ func (s PayeeSearch) placeOf(owner tenant.Tenant, row contract.BatchRow) payeePl
 	if on := s.Places.Rails.Find(owner.ID, row.PayeeTenant); on != nil {
 		return payeePlace{on.Place, func(ctx context.Context) response { return findOnRail(ctx, on, row) }}
 	}
-	if owner.Scheme == tenant.SchemeMojaloop && row.PayeeTenant != owner.ID {
+	if owner.Scheme == tenant.SchemeMojaloop && (row.PayeeTenant != owner.ID || !namesDFSP(owner, row)) {
 		at := payment.Place{Tenant: owner.ID, Rail: tenant.SchemeMojaloop}
 		return payeePlace{at, func(ctx context.Context) response { return s.findAtScheme(ctx, owner, row) }}
 	}
@@ -84,9 +84,14 @@ func findOnRail(ctx context.Context, on *places.Configured, row contract.BatchRo
 	return response{name, result}
 }
 
+// namesDFSP reports whether the row of a Mojaloop tenant has its institution from the file, and not from a route or a default.
+func namesDFSP(owner tenant.Tenant, row contract.BatchRow) bool {
+	return row.PayeeTenant != tenant.SchemeMojaloop && (row.PayeeTenant != owner.DefaultPayee || row.NamesDefault)
+}
+
 func (s PayeeSearch) findAtScheme(ctx context.Context, owner tenant.Tenant, row contract.BatchRow) response {
 	party := row.Payee
-	if row.PayeeTenant != owner.DefaultPayee || row.NamesDefault {
+	if namesDFSP(owner, row) {
 		party.FSP = row.PayeeTenant
 	}
 	return responseOfFlow(s.Places.AtScheme(ctx, owner.ID, party))

@@ -103,11 +103,6 @@ func (l *rowList) corrected(row contract.BatchRow, c batch.Correction) contract.
 	names := jsonNames
 	names.PayeeType, names.Payee, names.Address = "payeeType", "payeeId", addressNames("address")
 	where := fmt.Sprintf("row %d", row.Row)
-	if f.Payee != row.Payee.ID {
-		var v violations
-		f.Payee = l.nationalPhone(&v, names.Payee, f.PayeeType, f.Payee)
-		l.addAll(where, v)
-	}
 	valid := l.row(where, &names, f)
 	valid.Row, valid.ResolvedFrom = row.Row, row.ResolvedFrom
 	return valid

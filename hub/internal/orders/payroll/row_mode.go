@@ -7,6 +7,7 @@ import (
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
+	"github.com/payhub/payhub/internal/payment/partyid"
 )
 
 // isSchemeMode reports whether a mode is one of Payment Hub EE's two, in any letters.
@@ -18,7 +19,7 @@ func isSchemeMode(mode string) bool {
 // The other mode is accepted only where that cannot change who is paid: an account number may exist at several institutions.
 func (l *rowList) checkMode(v *violations, names *rowFields, f rowFields, payee contract.Party) {
 	mode, own := strings.ToLower(f.Mode), paymentModes[l.owner.Scheme]
-	unambiguous := f.PayeeFSP != "" || slices.Contains([]string{"MSISDN", "EMAIL", "IBAN"}, payee.Type)
+	unambiguous := f.PayeeFSP != "" || partyid.IsGlobal(payee)
 	switch {
 	case mode == "", mode == own:
 	case !isSchemeMode(mode):

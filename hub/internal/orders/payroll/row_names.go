@@ -62,6 +62,7 @@ func rowRequirements(ctx context.Context, service *intake.Service, owner tenant.
 		}
 		inFile := map[intake.Field]string{
 			intake.FieldPayeeName: names.PayeeName, intake.FieldPayeeBankCode: names.BankCode, intake.FieldDescription: names.Note,
+			intake.FieldPayeeID: names.Payee,
 		}
 		v.addRenamed(intake.RowMisfits(can, intake.RowOrder(owner, order, row), row.PayeeTenant), inFile)
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
+	"github.com/payhub/payhub/internal/payment/partyid"
 	"github.com/payhub/payhub/internal/platform/isoxml"
 	"github.com/payhub/payhub/internal/platform/postal"
 )
@@ -65,12 +66,12 @@ func phoneDigits(written string) string {
 	}, written)
 }
 
-// nationalPhone gives a phone number that a person has written the calling code of the tenant's country, if it lacks one.
+// nationalPhone gives a phone number the calling code of the tenant's country, if it lacks one.
 func (l *rowList) nationalPhone(v *violations, field, kind, id string) string {
-	if l.stored != nil || partyType(kind) != "MSISDN" || !writtenPhone.MatchString(id) {
+	if l.stored != nil || partyType(strings.TrimSpace(kind)) != "MSISDN" || !writtenPhone.MatchString(id) {
 		return id
 	}
-	number, err := InternationalPhone(l.owner.Country, phoneDigits(id))
+	number, err := partyid.InternationalPhone(l.owner.Country, phoneDigits(id))
 	if err != nil {
 		v.add(intake.Malformed, field, "%s", err)
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/orders/batch"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
+	"github.com/payhub/payhub/internal/payment/partyid"
 	"github.com/payhub/payhub/internal/payment/public"
 )
 
@@ -139,11 +140,11 @@ func (l *rowList) row(where string, names *rowFields, f rowFields) contract.Batc
 		f.RequestID = f.ID
 	}
 	l.unique(&v, where, names.RequestID, f.RequestID)
-	payer := parseParty(&v, names.PayerType, f.PayerType, names.Payer, f.Payer)
+	payer := parseParty(&v, names.PayerType, f.PayerType, names.Payer, l.nationalPhone(&v, names.Payer, f.PayerType, f.Payer))
 	if len(v) == 0 {
 		l.authorize(where, names.Payer, payer)
 	}
-	payee := parseParty(&v, names.PayeeType, f.PayeeType, names.Payee, f.Payee)
+	payee := parseParty(&v, names.PayeeType, f.PayeeType, names.Payee, l.nationalPhone(&v, names.Payee, f.PayeeType, f.Payee))
 	institution, rail := l.route(&v, names, f, payee)
 	payee.FSP = rail
 	if institution == l.owner.ID && intake.SameParty(payer, payee) && payer.ID != "" {
@@ -164,7 +165,7 @@ func (l *rowList) row(where string, names *rowFields, f rowFields) contract.Batc
 	if l.stored == nil {
 		row.PayerName, row.PayeeName = f.PayerName, f.PayeeName
 		row.PayeeAddress = parseAddress(&v, names.Address, f.Address)
-		named := f.PayeeFSP != "" || l.payee != ""
+		named := f.PayeeFSP != "" || l.payee != "" || payee.Type == partyid.Account
 		row.NamesDefault = named && l.owner.Scheme == tenant.SchemeMojaloop && institution == l.owner.DefaultPayee
 	}
 	l.checkParties(&v, names, row)
@@ -225,11 +226,18 @@ func (l *rowList) route(v *violations, names *rowFields, f rowFields, payee cont
 		return f.PayeeFSP, f.PayeeFSP
 	}
 	if route, routed := l.owner.RouteFor(payee, strings.ToUpper(f.Currency)); routed && f.PayeeFSP == "" && f.Mode == "" {
+		if route.MayReachStranger(payee, f.BankCode) {
+			v.add(intake.Unroutable, names.PayeeFSP, "is missing: %v", tenant.ErrLocalIdentifier)
+		}
 		return route.Rails[0], ""
 	}
-	found, err := l.tenants.Payee(l.owner, f.PayeeFSP)
-	if err != nil {
+	found, err := l.tenants.Payee(l.owner, payee, f.PayeeFSP)
+	switch {
+	case err == nil:
+	case f.PayeeFSP != "":
 		v.add(intake.Unroutable, names.PayeeFSP, "does not name an institution that can be paid from here")
+	case len(*v) == 0: // An invalid payee or mode is the likelier cause.
+		v.add(intake.Unroutable, names.PayeeFSP, "is missing: %v", err)
 	}
 	return found.ID, ""
 }

@@ -215,7 +215,9 @@ func (t *table) Row(row sheet.Row) bool {
 		}
 	}
 	if !t.rows.leavesOut(f) {
-		t.complete(&v, &f)
+		if t.payments++; !slices.Contains(t.columns, t.names.RequestID) {
+			f.RequestID = batch.DefaultRequestID(t.payments)
+		}
 	}
 	if len(v) > 0 {
 		t.rows.addAll(where, v)
@@ -223,19 +225,6 @@ func (t *table) Row(row sheet.Row) bool {
 		t.rows.row(where, &t.shown, f)
 	}
 	return !t.rows.full()
-}
-
-// complete adds what people leave out: the calling codes of phone numbers, and the id of a row in a sheet without ids.
-func (t *table) complete(v *violations, f *rowFields) {
-	if _, isBeneficiary := t.rows.resolution.beneficiary(*f); !isBeneficiary {
-		f.Payee = t.rows.nationalPhone(v, t.shown.Payee, f.PayeeType, f.Payee)
-	}
-	if !t.sharesPayer {
-		f.Payer = t.rows.nationalPhone(v, t.shown.Payer, f.PayerType, f.Payer)
-	}
-	if t.payments++; !slices.Contains(t.columns, t.names.RequestID) {
-		f.RequestID = batch.DefaultRequestID(t.payments)
-	}
 }
 
 // certain reports whether each cell that is read has a certain value, and adds an error for each that has none.

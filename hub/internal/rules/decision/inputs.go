@@ -6,6 +6,7 @@ import (
 
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment/partyid"
 )
 
 // Input has the variables of a decision. A field without a value must be null, because reading an absent one fails the evaluation.
@@ -33,6 +34,7 @@ func Party(p contract.Party) map[string]any {
 
 // RouteInput is the input of a decision that returns the rails of a payout.
 func RouteInput(tenant string, payer, payee contract.Party, amount contract.Amount) Input {
+	payer, payee = partyid.Canonical(payer), partyid.Canonical(payee)
 	return Input{
 		"tenantId": tenant, "payer": Party(payer), "payee": Party(payee), "amount": json.Number(amount.Value), "currency": amount.Currency,
 	}
@@ -40,6 +42,7 @@ func RouteInput(tenant string, payer, payee contract.Party, amount contract.Amou
 
 // ReferenceInput is the input of a decision that returns the account of an incoming payment.
 func ReferenceInput(rail, reference string, payer contract.Party, amount contract.Amount) Input {
+	payer = partyid.Canonical(payer)
 	return Input{
 		"reference": reference, "rail": rail, "payer": Party(payer), "amount": json.Number(amount.Value), "currency": amount.Currency,
 	}

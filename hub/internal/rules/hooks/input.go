@@ -4,13 +4,13 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/json"
-	"strings"
 
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/rules/decision"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/partyid"
 )
 
 // inputOf returns a hook's variable payment. It declares the same fields as the flow payment-checks.
@@ -87,8 +87,8 @@ func paymentFor(call contract.HookCall, r contract.HookRequest) (fields map[stri
 	return fields, nil
 }
 
-// decisionInputs returns the variables of a hook's decision. A declared field that the flow has left out is null. A phone number
-// reaches the same account without its plus sign, so strict screening gets a second input with that spelling.
+// decisionInputs returns the variables of a hook's decision. A declared field that the flow has left out is null. A strict
+// decision gets a phone number without its plus sign. Screening also gets it as it was written, because a list may have either spelling.
 func decisionInputs(listed Attributes, call contract.HookCall, r contract.HookRequest, amount contract.Amount) ([][]byte, error) {
 	fields, err := paymentFor(call, r)
 	if err != nil {
@@ -99,11 +99,13 @@ func decisionInputs(listed Attributes, call contract.HookCall, r contract.HookRe
 	options := map[string]any{record.StrictAmount: amount.Value, record.StrictNames: call.Strict}
 	variables := map[string]any{"payment": fields, "role": call.Role, record.StrictVariable: options}
 	asGiven, err := json.Marshal(variables)
-	bothSpellings := call.Strict && call.Hook == contract.HookScreening
-	if err != nil || !bothSpellings || !trimPlusSigns(fields) {
+	if err != nil || !call.Strict || !trimPlusSigns(fields) {
 		return [][]byte{asGiven}, err
 	}
 	trimmed, err := json.Marshal(variables)
+	if call.Hook != contract.HookScreening {
+		return [][]byte{trimmed}, err
+	}
 	return [][]byte{asGiven, trimmed}, err
 }
 
@@ -124,7 +126,8 @@ func strictInput(listed Attributes, call contract.HookCall, r contract.HookReque
 // trimPlusSigns removes the plus sign from the phone number of each party in an object, and reports whether there was any.
 func trimPlusSigns(object map[string]any) (found bool) {
 	if number, isString := object["partyIdentifier"].(string); isString && object["partyIdType"] == "MSISDN" {
-		object["partyIdentifier"], found = strings.CutPrefix(number, "+")
+		digits := partyid.Digits(number)
+		object["partyIdentifier"], found = digits, digits != number
 	}
 	for _, value := range object {
 		if inner, isObject := value.(map[string]any); isObject && trimPlusSigns(inner) {

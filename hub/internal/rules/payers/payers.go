@@ -1,7 +1,8 @@
 // Package payers binds the payers of an order to the accounts that they have when it is accepted. A scheduled payment or a batch is paid
 // later, and an alias such as a phone number may belong to another customer by then.
 //
-// The first response of the account system is stored, and stands. A payment copies it into its journal.
+// The first response of the account system is stored, and stands. A payment copies it into its journal. The payee of a
+// scheduled payment is bound in the same way, and compared on the due date.
 package payers
 
 import (

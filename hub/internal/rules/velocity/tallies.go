@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
@@ -18,6 +19,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/records/register"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
+	"github.com/payhub/payhub/internal/payment/partyid"
 )
 
 const (
@@ -37,8 +39,8 @@ type Tallies struct {
 // Query is a valid request for a tally.
 type Query struct {
 	tallies Tallies
-	// id is a hash of the request, so that no register names a customer.
-	id string
+	// request is the JSON of the name, the key and the window.
+	request string
 	// width is that of a bucket, in ms.
 	width int64
 }
@@ -65,7 +67,7 @@ func (t Tallies) Parse(r contract.TallyRequest) (Query, error) {
 			"which is half of engine.idempotency.retention", r.Window, longest)
 	}
 	text, err := json.Marshal([]any{r.Name, key, seconds})
-	return Query{tallies: t, id: fmt.Sprintf("%x", sha256.Sum256(text)), width: seconds * 1000 / bucketsPerWindow}, err
+	return Query{tallies: t, request: string(text), width: seconds * 1000 / bucketsPerWindow}, err
 }
 
 func hasNull(value any) bool {
@@ -89,26 +91,53 @@ func (q Query) Count(ctx context.Context, p *payment.Payment, now int64) (contra
 	state := p.Status().State
 	own := member{Payment: journal.KeyOf(p.Terms), Amount: amount, IsCommitted: state == contract.Committed}
 	counts := p.Terms.RefundOf == "" && state != contract.Aborted
-	for {
-		at := position{Tallies: q.tallies, tenant: p.Terms.Owner(), id: q.id, epoch: epochAt(now, q.width)}
-		if err := at.findHead(ctx); err != nil {
+
+	// Earlier releases counted each spelling of a phone number apart, and those payments are still in the window.
+	canonical, earlier := q.withDigitsOf(p.Terms.Payer, p.Terms.Payee), &window{}
+	if canonical.request != q.request {
+		if earlier, _, err = q.enter(ctx, p.Terms.Owner(), own, false, now); err != nil {
 			return contract.Tally{}, err
+		}
+	}
+	w, now, err := canonical.enter(ctx, p.Terms.Owner(), own, counts && !earlier.seen[own.Payment], now)
+	if err != nil {
+		return contract.Tally{}, err
+	}
+	w.Buckets, w.Members = append(w.Buckets, earlier.Buckets...), append(w.Members, earlier.Members...)
+	return w.total(now/q.width, amount.Currency), nil
+}
+
+// withDigitsOf returns the query whose key has the phone numbers of some parties in their one spelling.
+func (q Query) withDigitsOf(parties ...contract.Party) Query {
+	for _, party := range parties {
+		q.request = strings.ReplaceAll(q.request, party.ID, partyid.Canonical(party).ID)
+	}
+	return q
+}
+
+// enter returns the window of a tenant's tally, and the time at which it ends. It adds a payment to it first, if that counts.
+func (q Query) enter(ctx context.Context, tenant string, own member, counts bool, now int64) (*window, int64, error) {
+	id := fmt.Sprintf("%x", sha256.Sum256([]byte(q.request))) // No register may name a customer.
+	for {
+		at := position{Tallies: q.tallies, tenant: tenant, id: id, epoch: epochAt(now, q.width)}
+		if err := at.findHead(ctx); err != nil {
+			return nil, 0, err
 		}
 		found, err := at.lookUp(ctx, at.head.Members)
 		if err != nil {
-			return contract.Tally{}, err
+			return nil, 0, err
 		}
 		if !counts || at.head.seen[own.Payment] {
 			at.head.learn(found...)
-			return at.head.total(now/q.width, amount.Currency), nil
+			return at.head, now, nil
 		}
 		w, appendedAt, err := at.append(ctx, count{member: own, News: found})
 		if err != nil {
-			return contract.Tally{}, err
+			return nil, 0, err
 		}
 		now = max(now, appendedAt)
 		if w.seen[own.Payment] { // Otherwise the segment was sealed, or the epoch had ended.
-			return w.total(now/q.width, amount.Currency), nil
+			return w, now, nil
 		}
 	}
 }

@@ -205,3 +205,24 @@ func BenchmarkATally(b *testing.B) {
 	}
 	b.ReportMetric(many.Seconds()/few.Seconds(), "ratio")
 }
+
+func TestATallyHasEachSpellingOfAPhoneNumber(t *testing.T) {
+	c := newCounter(t)
+	for i, step := range []struct {
+		partyType, written string
+		want               int
+	}{
+		{"ALIAS", "+254712000112", 1}, // It keeps its spelling, as a phone number did in earlier releases.
+		{"MSISDN", "+254712000112", 2},
+		{"MSISDN", "254712000112", 2},
+		{"MSISDN", "+254712000112", 4},
+	} {
+		p := paymentOf("green", i, 100)
+		p.Terms.Payee = contract.Party{Type: step.partyType, ID: step.written}
+		key := fmt.Appendf(nil, `["to", %q]`, step.written)
+		c.query, _ = c.query.tallies.Parse(contract.TallyRequest{Name: "burst", Key: key, Window: "PT10M"})
+		if got := c.count(c.wait(p)); got.Count != step.want {
+			t.Errorf("%+v gives %+v", step, got)
+		}
+	}
+}

@@ -83,7 +83,6 @@ func TestEachFaultGivesOneFindingWithAFix(t *testing.T) {
 		"error backup: The newest":                                   func(f *Facts) { f.Backup.Newest = now.Add(-3 * time.Hour) },
 		`error ledger: The database of the ledger of "a" confirms`:   func(f *Facts) { f.Ledgers[0].Fsync = "off" },
 		`error ledger: The database of the ledger of "a" replicates`: func(f *Facts) { f.Ledgers[0].SynchronousStandby = "" },
-		`warning default-payee: The tenant "a" pays "b"`:             func(f *Facts) { f.Config.Hub.Tenants[0].DefaultPayee = "" },
 		`warning reconciliation: The tenant "a" was last`:            func(f *Facts) { f.Reconciliations[0].Last = now.AddDate(0, 0, -3) },
 		"warning reconciliation: The last":                           func(f *Facts) { f.Reconciliations[0].Failure = "down" },
 		"error reconciliation":                                       func(f *Facts) { f.Reconciliations[0].OpenBreaks = 2 },
@@ -99,9 +98,6 @@ func TestEachFaultGivesOneFindingWithAFix(t *testing.T) {
 		},
 		"warning connections: Under load, payhub opens up to 321 connections": func(f *Facts) {
 			f.Nodes, f.Databases = 3, []Database{{PerNode: 107, Available: 97}, {PerNode: 32, Available: 97}}
-		},
-		`warning default-payee: The tenant "a" is its own`: func(f *Facts) {
-			f.Config.Hub.Tenants[0].Scheme, f.Config.Hub.Tenants[0].DefaultPayee = "mojaloop", "a"
 		},
 		"warning periodic-jobs: The job archive-packing is overdue: full": func(f *Facts) {
 			f.Reported = OverdueJobs([]periodic.Status{

@@ -3,8 +3,6 @@ package doctor
 import (
 	"slices"
 	"time"
-
-	"github.com/payhub/payhub/hub/internal/config/tenant"
 )
 
 const (
@@ -136,15 +134,6 @@ func (e *examination) ledgers() {
 }
 
 func (e *examination) tenants() {
-	for _, warning := range e.Config.DefaultPayeeWarnings() {
-		e.find("default-payee", Warning, "Set the tenant's defaultPayee; its own id is allowed.", "The %s.", warning)
-	}
-	for _, t := range e.Config.Hub.Tenants {
-		if t.Scheme == tenant.SchemeMojaloop && t.DefaultPayee == t.ID {
-			e.find("default-payee", Warning, "Remove the tenant's defaultPayee.",
-				"The tenant %q is its own default payee, so a payment that names no DFSP never reaches its Mojaloop scheme.", t.ID)
-		}
-	}
 	if e.Config.Clustered() && len(e.Config.Hub.Peers) > 0 && e.Config.Hub.Key == "" {
 		e.find("hub-key", Warning, "Give all nodes the same file in hub.key.", "Each node signs messages to peer hubs with a key of its own.")
 	}

@@ -37,8 +37,8 @@ func body(key string, o history.Order) string {
 		padding = fmt.Sprintf(`,"customData":[{"key":"padding","value":%q}]`, strings.Repeat("w", o.Padding))
 	}
 	return fmt.Sprintf(`{"clientRefId":%q,"payer":{"partyIdInfo":{"partyIdType":"MSISDN","partyIdentifier":%q}},`+
-		`"payee":{"partyIdInfo":{"partyIdType":"MSISDN","partyIdentifier":%q}},"amount":{"amount":"%d.%02d","currency":"USD"}%s}`,
-		key, bank.PayerPhone, payee, o.Cents/100, o.Cents%100, padding)
+		`"payee":{"partyIdInfo":{"partyIdType":"MSISDN","partyIdentifier":%q,"fspId":%q}},"amount":{"amount":"%d.%02d","currency":"USD"}%s}`,
+		key, bank.PayerPhone, payee, bank.PayeeTenant, o.Cents/100, o.Cents%100, padding)
 }
 
 // draw draws what a client asks for next: mostly what can be paid.

@@ -1,4 +1,4 @@
-package payroll
+package partyid
 
 import "testing"
 
@@ -25,5 +25,13 @@ func TestNationalPhoneNumbers(t *testing.T) {
 	}
 	if got, err := InternationalPhone("IN", "6591234567"); err == nil {
 		t.Errorf("a number of both India and Singapore is read as %s", got)
+	}
+}
+
+func TestEachSpellingOfAPhoneNumberHasTheSameDigits(t *testing.T) {
+	for _, written := range []string{"254712000112", "+254712000112", "00254712000112", "+00254712000112"} {
+		if got := Digits(written); got != "254712000112" {
+			t.Errorf("%s gives %s", written, got)
+		}
 	}
 }
