@@ -8,7 +8,6 @@ import (
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/hub/internal/execution/executor"
 	"github.com/payhub/payhub/internal/payment"
-	"github.com/payhub/payhub/internal/payment/partyid"
 )
 
 // capabilitiesTimeout bounds the first read of a rail's capabilities. Later reads come from memory.
@@ -46,13 +45,9 @@ func (s *Service) checkFit(ctx context.Context, o Order, t payment.Terms) error 
 func Misfits(can rail.Capabilities, t payment.Terms) (v Violations) {
 	kind, railID, party, stated := rail.Payout, t.PayeeRail, t.Payee, t.To
 	fields := map[rail.Field]Field{rail.FieldName: FieldPayeeName, rail.FieldBankCode: FieldPayeeBankCode}
-	id := FieldPayeeID
 	if railID == "" {
-		kind, railID, party, stated, id = rail.Collect, t.PayerRail, t.Payer, t.From, FieldPayerID
+		kind, railID, party, stated = rail.Collect, t.PayerRail, t.Payer, t.From
 		fields = map[rail.Field]Field{rail.FieldName: FieldPayerName, rail.FieldBankCode: FieldPayerBankCode}
-	}
-	if railID != "" && partyid.LacksCallingCode(party) { // The rail might pay it, and no hook or route would recognise it.
-		v.Add(Malformed, id, "must begin with its country code, or be a valid national number of the tenant's country")
 	}
 	if can.Supports(kind) && executor.DropsBankCode(can, kind, party, stated) {
 		const unread = "must be empty: the rail %s does not read bank codes, so the payment might not reach that bank"

@@ -64,7 +64,18 @@ func (s *Service) route(o Order, id string) (Request, error) {
 		err = s.routeTransfer(o, &r)
 	}
 	r.Once.Variables = o.variables(r, s.Now())
-	return r, err
+	return r, cmp.Or(err,
+		CheckCallingCode(o.Tenant, r.Terms.PayerRail, FieldPayerID, o.Payer).Err(),
+		CheckCallingCode(o.Tenant, r.Terms.PayeeRail, FieldPayeeID, o.Payee).Err(),
+	)
+}
+
+// CheckCallingCode rejects a national phone number on a rail unless the tenant has a country. No hook or route would recognise it.
+func CheckCallingCode(owner tenant.Tenant, railID string, field Field, party contract.Party) (v Violations) {
+	if owner.HasRail(railID) && owner.Country == "" && partyid.LacksCallingCode(party) {
+		v.Add(Malformed, field, "must begin with its country code, because the tenant has no country")
+	}
+	return v
 }
 
 func (s *Service) routeTransfer(o Order, r *Request) (err error) {

@@ -44,6 +44,7 @@ func (l *rowList) checkParties(v *violations, names *rowFields, row contract.Bat
 		v.add(intake.Malformed, names.BankCode, "must be empty: the row is not paid on a rail, so it would not reach that bank")
 	}
 	if onRail && l.required != nil {
+		v.addAll(intake.CheckCallingCode(l.owner, row.PayeeTenant, intake.Field(names.Payee), row.Payee))
 		l.required(v, names, row)
 	}
 }
@@ -62,7 +63,6 @@ func rowRequirements(ctx context.Context, service *intake.Service, owner tenant.
 		}
 		inFile := map[intake.Field]string{
 			intake.FieldPayeeName: names.PayeeName, intake.FieldPayeeBankCode: names.BankCode, intake.FieldDescription: names.Note,
-			intake.FieldPayeeID: names.Payee,
 		}
 		v.addRenamed(intake.RowMisfits(can, intake.RowOrder(owner, order, row), row.PayeeTenant), inFile)
 	}
