@@ -48,6 +48,7 @@ var RetiredTenantSettings = []RetiredSetting{
 	{"reconciliation.compareSuspense", "true", "a reconciliation compares each suspense account with its open items. Remove the key"},
 	{"mojaloop.ownCustomersFirst", "true", "a payee without an institution is first looked up among the own customers. Remove the key"},
 	{"duplicateBatches", "hold", "a batch that repeats a recent row waits for an approver. Remove the key"},
+	{"rails.verifyConfirmations", "true", "M-PESA verifies each confirmation that it can, and others need sources. Remove the key"},
 	{"rails.holdReportsLikeRows", "true", "a report that resembles a credited row of a statement waits for an operator. Remove the key"},
 }
 

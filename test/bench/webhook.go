@@ -13,7 +13,7 @@ const backlogPayments = 1500
 
 // withTenantSettings returns a sed script that adds lines to each tenant of `payhub init`.
 func withTenantSettings(lines ...string) string {
-	script := `s|^\( *\)defaultPayee: .*$|&`
+	script := `s|^\( *\)accountSystem: .*$|&`
 	for _, line := range lines {
 		script += `\n\1` + line
 	}

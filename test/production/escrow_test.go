@@ -47,7 +47,7 @@ func TestAWaitingEscrowIsReleasedOnceAfterAFailover(t *testing.T) {
 	s := initSite(t, 3, "--postgres '"+db.url()+"'")
 	must(t, db.exec(s.sh("", "cat schemas.sql")))
 	const settings = `escrowAccounts: [escrow]\n      flows: {payment-transfer: escrow}`
-	s.sh("", `sed -i '0,/defaultPayee:/s//`+settings+`\n      &/' node-*/payhub.yaml`)
+	s.sh("", `sed -i '0,/accountSystem:/s//`+settings+`\n      &/' node-*/payhub.yaml`)
 	s.start()
 	s.openAccounts()
 	s.act("escrow", "payhub account open escrow --tenant greenbank --holder Escrow --currency USD --alias ACCOUNT_ID:escrow")

@@ -109,7 +109,7 @@ func (c *chores) underTraffic(chore func()) (failures []error) {
 }
 
 func (c *chores) applySettings() {
-	c.sh("", `sed 's/defaultPayee:/fees: {maxPercent: 20}\n      &/' node-0/payhub.yaml >payhub.yaml`)
+	c.sh("", `sed 's/accountSystem:/fees: {maxPercent: 20}\n      &/' node-0/payhub.yaml >payhub.yaml`)
 	for _, out := range c.request(admin, c.commands("settings", "Add a tenant or change its settings")) {
 		if !strings.Contains(out, `+ greenbank.fees.maxPercent is "20"`) {
 			c.t.Errorf("the administrator does not see the change:\n%s", out)

@@ -169,7 +169,7 @@ func TestTheStoreIsRefilledAfterAFailover(t *testing.T) {
 // changeSettings applies other tenants than those of the node's file.
 func (s *site) changeSettings() {
 	s.t.Helper()
-	s.sh("", `sed 's/defaultPayee:/fees: {maxPercent: 20}\n      &/' node-0/payhub.yaml >node-0/changed.yaml`)
+	s.sh("", `sed 's/accountSystem:/fees: {maxPercent: 20}\n      &/' node-0/payhub.yaml >node-0/changed.yaml`)
 	action := uuid.FindString(s.until("users/admin", "payhub config apply node-0/changed.yaml --reason 'lower fees' --id fees", "WAITING"))
 	s.until("users/approver", "payhub action approve "+action+" --reason test || true; payhub action show "+action, ": DONE")
 }
@@ -177,7 +177,7 @@ func (s *site) changeSettings() {
 // expectDrift edits the file of one node, which the doctor of another must report.
 func (s *site) expectDrift() {
 	s.t.Helper()
-	s.sh("", `ssh host-1 "sed -i -e 's/defaultPayee:/fees: {maxPercent: 20}\n      &/' `+
+	s.sh("", `ssh host-1 "sed -i -e 's/accountSystem:/fees: {maxPercent: 20}\n      &/' `+
 		`-e '/role: deployer/d' /etc/payhub/payhub.yaml"`)
 	for _, key := range []string{"hub.tenants", "gateway.security.roles"} {
 		s.until("users/admin", "payhub doctor || true", "differ in "+key)

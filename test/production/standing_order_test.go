@@ -18,7 +18,7 @@ func TestAStandingOrderPaysEachDateOnceThroughAFailover(t *testing.T) {
 	must(t, db.exec(s.sh("", "cat schemas.sql")))
 	const grant = `grants: [{process: standing-order, version: v1, payer: ada, limit: {period: month, amount: "100", currency: USD}, ` +
 		`payees: [{type: MSISDN, id: "27710100002", institution: bluebank}]}]`
-	s.sh("", `sed -i '0,/defaultPayee:/s//`+grant+`\n      &/' node-*/payhub.yaml`)
+	s.sh("", `sed -i '0,/accountSystem:/s//`+grant+`\n      &/' node-*/payhub.yaml`)
 	s.sh("", "sed 's|0 0 9 1 . .|R4/PT2S|; s/=250/=10/; s/27713803912/27710100002/' "+
 		filepath.Join(dev.Root(), "examples/standing-order/standing-order.bpmn")+" >order.bpmn")
 	s.start()

@@ -223,7 +223,7 @@ func (s *site) runApproved(as, command string) {
 func (s *site) withTenantSettings(lines ...string) []byte {
 	text, err := os.ReadFile(s.path("node-0/payhub.yaml"))
 	must(s.t, err)
-	const indent, next = "\n      ", "defaultPayee:"
+	const indent, next = "\n      ", "accountSystem:"
 	return bytes.Replace(text, []byte(next), []byte(strings.Join(append(lines, next), indent)), 1)
 }
 

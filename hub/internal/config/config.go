@@ -88,7 +88,7 @@ type Scheme struct {
 }
 
 // SchemeSecurity says who may speak as a payment scheme: Cert and Key are shown to it, CA signs its certificates, and Names are the
-// common names of those that may call; without a name all may. Without files only this machine can be let in.
+// common names of those that may call. Without files only this machine can be let in.
 type SchemeSecurity struct {
 	Cert  string   `koanf:"cert"`
 	Key   string   `koanf:"key"`

@@ -62,7 +62,7 @@ func TestStandardValuesAreThoseOfTheSurface(t *testing.T) {
 		Backup: Backup{Recipients: []string{}, Archive: "none", ReverifyAfter: 24 * time.Hour},
 		Roles:  []string{"engine", "gateway", "hub", "connectors"}, Exporters: []map[string]any{},
 		Tracing: Tracing{Percent: 10},
-		Mask:    Mask{"on", mask.Fields, mask.Patterns, ""},
+		Mask:    Mask{"on", []string{}, mask.Patterns, ""},
 	}
 	if diff := cmp.Diff(want, c.Config); diff != "" {
 		t.Error(diff)

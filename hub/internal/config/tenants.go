@@ -33,13 +33,14 @@ type Tenant struct {
 	EscrowAccounts []string `koanf:"escrowAccounts" setting:"public"`
 	// LoanCentsAccounts maps currencies to the accounts that get the cents of a loan's payout on a rail that pays only whole units.
 	LoanCentsAccounts map[string]string `koanf:"loanCentsAccounts" setting:"public"`
-	// DefaultPayee is the tenant that is paid when a caller names no institution.
+	// DefaultPayee is the tenant that is paid when a caller names no institution. Another tenant is paid only by phone number, e-mail
+	// address or IBAN.
 	DefaultPayee string `koanf:"defaultPayee" setting:"public"`
 	// ConflictStatus is the HTTP status for an idempotency key reused with a different request: 409 (the default) or 400.
 	ConflictStatus int `koanf:"conflictStatus" setting:"public"`
 	// LatePolicy handles a success that arrives after its payment ended: book, reverse or operator (the default).
 	LatePolicy string `koanf:"latePolicy" setting:"public"`
-	// Country, such as KE, gives national phone numbers in CSV and xlsx batches their calling code: 0712000112 is read as 254712000112.
+	// Country, such as KE, gives national phone numbers in all orders their calling code: 0712000112 is read as 254712000112.
 	Country string `koanf:"country" setting:"public"`
 	// Times overrides the flows' timeouts for all payments of the tenant.
 	Times Times `koanf:"times"`
@@ -114,7 +115,7 @@ type AccountSystem struct {
 	// Kind is ledger (the default: payhub's own books), fineract, blnk, http (an adapter of the REST contract), or a kind that a custom
 	// binary registers, which defines its own keys.
 	Kind string `koanf:"kind" setting:"public"`
-	// URL is the system's http:// or https:// address. For a ledger it is postgres://…, or empty for a file in engine.data.
+	// URL is the system's address. For a ledger it is postgres://…, or empty for a file in engine.data.
 	URL string `koanf:"url" setting:"url"`
 	// SingleNode is for a ledger in a file, on a member of a cluster. It declares that no other process has the role connectors.
 	SingleNode bool `koanf:"singleNode"`
@@ -208,7 +209,7 @@ type Signature struct {
 type Callbacks struct {
 	// Hosts are the only hosts that are called, *.example.com for all below; empty is every public address.
 	Hosts []string `koanf:"hosts"`
-	// Private allows private and loopback addresses and plain HTTP, as dev does.
+	// Private allows private and loopback addresses and plain HTTP, as dev does. It needs hosts.
 	Private bool `koanf:"private"`
 	// Method is POST (the default) or PUT.
 	Method string `koanf:"method"`

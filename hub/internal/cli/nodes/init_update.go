@@ -24,7 +24,7 @@ var updateFlags = []string{"update", "enable", "dry-run"}
 
 func (r *updateRequest) addFlags(f *pflag.FlagSet) {
 	f.BoolVar(&r.isWanted, "update", false, "bring the installation in DIR up to this release; keeps your edits and secrets")
-	f.StringSliceVar(&r.enable, "enable", nil, "with --update: the offered settings to add, such as backup.incremental")
+	f.StringSliceVar(&r.enable, "enable", nil, "with --update: the offered settings to add, such as backup.thinAfter")
 	f.BoolVar(&r.dryRun, "dry-run", false, "with --update: show the differences, and change nothing")
 }
 

@@ -68,7 +68,6 @@ func TestEachFaultGivesOneFindingWithAFix(t *testing.T) {
 		"error certificates":                                         func(f *Facts) { f.Certificates[0].Expires = now },
 		"warning masking: Exporters":                                 func(f *Facts) { f.Config.Mask.Mode = "off" },
 		"warning outbound: A deployed":                               func(f *Facts) { f.Config.Connectors.HTTP.Hosts = []string{"*"} },
-		"warning outbound: The clients":                              func(f *Facts) { f.Config.Hub.Tenants[0].Callbacks.Private = true },
 		"error replication":                                          func(f *Facts) { f.Replicas = 2 },
 		"warning data-format":                                        func(f *Facts) { f.DataFormat = 2 },
 		"error operations-store":                                     func(f *Facts) { f.Config.Operations.Store = "none" },

@@ -119,10 +119,4 @@ func (e *examination) outbound() {
 	if e.Config.HasRole("connectors") && slices.Contains(e.Config.Connectors.HTTP.Hosts, "*") {
 		e.find("outbound", Warning, "List the allowed hosts in connectors.http.hosts.", "A deployed model may call any host.")
 	}
-	for _, t := range e.Config.Hub.Tenants {
-		if t.Callbacks.Private && len(t.Callbacks.Hosts) == 0 {
-			e.find("outbound", Warning, "List the allowed hosts in the tenant's callbacks.hosts.",
-				"The clients of tenant %q can have the hub call any private address.", t.ID)
-		}
-	}
 }
