@@ -84,7 +84,7 @@ scheme:
     key: ""
     # file of the CAs that sign the switch's certificate
     ca: ""
-    # common names allowed on the scheme listener; empty allows any that scheme.security.ca signed
+    # common names of the switch's certificates; * states that scheme.security.ca signs no others
     names: []
 
 callbacks:
@@ -239,7 +239,7 @@ operations:
 backup:
   # where backups go: a folder that all nodes share, or s3://bucket/prefix?endpoint=…&region=…; empty is off
   store: ""
-  # interval of scheduled backups; 0s is off
+  # interval of scheduled backups, or 0s for none; backup.store needs it
   interval: 0s
   # lets the scheduled backups of a day (UTC) share files, so that each uploads only new ones
   incremental: false
@@ -247,9 +247,9 @@ backup:
   thinAfter: 0s
   # how long periodic backups are kept, except the newest complete one; 0s is forever
   retention: 0s
-  # age public keys (age1…) that backups are encrypted for; empty disables encryption
+  # age public keys (age1…) that backups are encrypted for, or [] for none; backup.store needs it
   recipients: []
-  # log archives the log in backup.store, so that a restore loses at most two seconds; or none
+  # log archives the log, so that a restore loses at most two seconds; or none. backup.store needs it
   archive: none
   # how long the archive keeps the log from before the newest backup; 0s is forever
   archiveRetention: 0s
@@ -284,7 +284,7 @@ mask:
   # whether exporters mask personal data by default: on or off; logs are always masked
   mode: "on"
   # further fields to mask, as NAME or *SUFFIX; clear:NAME exports a variable in clear
-  fields: [partyIdentifier, partyIdIdentifier, partySubIdOrType, "*partyId", payeePartyIds, primaryIdentifier, secondaryIdentifier, idValue, identityId, "*msisdn", "*phoneNumber", "*email", "*emailAddress", "*iban", "*accountNumber", account, accountId, externalAccountId, holder, "*firstName", "*middleName", "*lastName", "*fullName", displayName, complexName, dateOfBirth, personalInfo, kycInformation, nationalId, passport, address, latitude, longitude, ilpPacket, payerName, payeeName, payerAccount, payeeAccount, iso20022, accountAttributes, note, customData, extensionList, descriptionText, refundReason, cardNumber, pan, cvv, cvc, pin, otp, authenticationValue, "*password", passwd, "*secret", apiKey, "*token", authorization, credentials, securityCredential]
+  fields: []
   # patterns to mask in exported strings: pan, iban, msisdn, email, token
   patterns: [pan, iban, msisdn, email, token]
 

@@ -22,7 +22,7 @@ func TestOnlyAStoredCallMayChargeAboveTheBound(t *testing.T) {
 	charge := func(calls []contract.HookCall) contract.HookRun {
 		evaluate := func(context.Context, string, []byte) ([]byte, string, error) { return []byte("15"), "", nil }
 		request := contract.HookRequest{Hooks: calls, Payment: []byte(`{"amount":{"amount":"10","currency":"USD"}}`)}
-		run, err := hooks.Run(t.Context(), evaluate, request)
+		run, err := hooks.Run(t.Context(), evaluate, nil, request)
 		if err != nil {
 			t.Fatal(err)
 		}
