@@ -36,8 +36,6 @@ func (l *Ledger) SetAttributes(ctx context.Context, id ams.Account, attributes m
 	if err != nil {
 		return err
 	}
-	const upsert = `INSERT INTO account_attributes (account, attributes) VALUES (?, ?)
-		ON CONFLICT (account) DO UPDATE SET attributes = excluded.attributes`
 	return submit(ctx, l, func(b *batch) (none ams.Outcome[struct{}], _ error) {
 		a, err := b.customer(id)
 		if err != nil {
@@ -46,8 +44,19 @@ func (l *Ledger) SetAttributes(ctx context.Context, id ams.Account, attributes m
 		if a == nil {
 			return ams.Rejected[struct{}](ams.CodeAccountNotFound, "there is no account %q", id), nil
 		}
-		// No posting depends on the row, so it needs no place among the batch's changes.
-		_, err = b.conn.ExecContext(b.ctx, l.store.sql(upsert), id, string(text))
-		return ams.Done(struct{}{}), err
+		b.changes.Attributes = append(b.changes.Attributes, attributesRow{Account: id, JSON: string(text)})
+		return ams.Done(struct{}{}), nil
 	}).Err()
+}
+
+// writeAttributes stores decided rows. No posting depends on them, so on a server each is a transaction of its own.
+func (w *writer) writeAttributes(rows []attributesRow) error {
+	const upsert = `INSERT INTO account_attributes (account, attributes) VALUES (?, ?)
+		ON CONFLICT (account) DO UPDATE SET attributes = excluded.attributes`
+	for _, row := range rows {
+		if err := w.call(w.store.sql(upsert), row.Account, row.JSON); err != nil {
+			return fmt.Errorf("write the attributes of account %q: %w", row.Account, err)
+		}
+	}
+	return nil
 }

@@ -16,6 +16,7 @@ type changes struct {
 	Ended      []endedHold     `json:"ended,omitempty"`
 	Entries    []entryRow      `json:"entries,omitempty"`
 	Balances   []balanceChange `json:"balances,omitempty"`
+	Attributes []attributesRow `json:"-"`
 }
 
 // concern reports whether the changes create, end or reverse the operation with a reference.
@@ -28,6 +29,11 @@ type accountRow struct {
 	Kind     string         `json:"kind"`
 	Holder   string         `json:"holder"`
 	Currency money.Currency `json:"currency"`
+}
+
+type attributesRow struct {
+	Account ams.Account
+	JSON    string
 }
 
 type aliasRow struct {

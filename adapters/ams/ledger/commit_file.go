@@ -92,7 +92,10 @@ func (w *writer) writeRows(ctx context.Context, c changes, lastSeq int64) (err e
 	for _, e := range c.Entries {
 		write(w.addEntry, e.Account, lastSeq+e.Operation, e.Amount, e.Balance)
 	}
-	return err
+	if err != nil {
+		return err
+	}
+	return w.writeAttributes(c.Attributes)
 }
 
 func writeOneRow(ctx context.Context, statement *sql.Stmt, args []any) error {

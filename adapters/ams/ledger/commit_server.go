@@ -74,6 +74,10 @@ func (w *writer) transactOnServer(requests []request, now time.Time) error {
 	if err != nil {
 		return err
 	}
+	if err := w.writeAttributes(b.changes.Attributes); err != nil { // The commit that follows confirms that they are replicated.
+		w.failed = err
+		return err
+	}
 	return w.postChanges(b, check)
 }
 
