@@ -121,10 +121,12 @@ func (s *installation) writeFiles(ctx context.Context) error {
 		database = s.link.url
 	}
 	const script = `"$HUB" init . --nodes %d --first-port %d --tenants %s --postgres '%s' %s >/dev/null
+		grep -q defaultPayee node-0/payhub.yaml || sed -i '0,/accountSystem:/s//defaultPayee: %s\n      &/' node-*/payhub.yaml
 		sed -i -e '%s' node-*/payhub.yaml
 		ln -s "$HUB" payhub
 		cat schemas.sql`
-	schemas, err := s.shell(ctx, fmt.Sprintf(script, s.setup.size, port, strings.Join(banks[:], ","), database, s.setup.flags, s.setup.edit))
+	tenants := strings.Join(banks[:], ",")
+	schemas, err := s.shell(ctx, fmt.Sprintf(script, s.setup.size, port, tenants, database, s.setup.flags, banks[1], s.setup.edit))
 	if err != nil {
 		return err
 	}
