@@ -10,7 +10,6 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk/schema"
 	"github.com/payhub/payhub/connectors/sdk/trace"
-	"github.com/payhub/payhub/engine/record"
 )
 
 // Handling is everything that can be said about how jobs of one type are done that always know their outcome. Only Do
@@ -111,7 +110,7 @@ func (h Handler) fetch() []string {
 		}
 	}
 	if h.settings.ownInputsOnly {
-		names = append(names, record.LocalsVariable)
+		names = append(names, localsVariable)
 	}
 	return names
 }

@@ -4,9 +4,10 @@ import (
 	"encoding/json"
 	"maps"
 	"slices"
-
-	"github.com/payhub/payhub/engine/record"
 )
+
+// localsVariable lists the names of the variables that a task has itself. The engine adds it to a job if the worker fetches it.
+const localsVariable = "payhubLocals"
 
 // OwnInputsOnly makes a handler ignore the variables that a task inherits from outer scopes, so that its input is what the task itself
 // maps. It has no effect on Zeebe, which does not distinguish them.
@@ -15,11 +16,11 @@ func OwnInputsOnly() HandlerOption { return func(s *settings) { s.ownInputsOnly 
 // withoutInherited removes the inherited variables of a job, except those that the SDK reads for itself.
 func withoutInherited(text []byte) ([]byte, error) {
 	var variables map[string]json.RawMessage
-	if err := json.Unmarshal(text, &variables); err != nil || variables[record.LocalsVariable] == nil {
+	if err := json.Unmarshal(text, &variables); err != nil || variables[localsVariable] == nil {
 		return text, err
 	}
 	var locals []string
-	if err := json.Unmarshal(variables[record.LocalsVariable], &locals); err != nil {
+	if err := json.Unmarshal(variables[localsVariable], &locals); err != nil {
 		return nil, err
 	}
 	maps.DeleteFunc(variables, func(name string, _ json.RawMessage) bool {
@@ -30,7 +31,8 @@ func withoutInherited(text []byte) ([]byte, error) {
 		if len(kept) > 1 {
 			kept = append(kept, ',')
 		}
-		kept = append(append(record.AppendJSONString(kept, name), ':'), variables[name]...)
+		quoted, _ := json.Marshal(name) // a string always has a JSON form
+		kept = append(append(append(kept, quoted...), ':'), variables[name]...)
 	}
 	return append(kept, '}'), nil
 }
