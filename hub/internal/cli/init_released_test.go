@@ -29,10 +29,10 @@ func TestTheFilesOfEachReleaseStartOnceTheyHaveTheLinesThatTheErrorNames(t *test
 	if err != nil || len(released) != 6 {
 		t.Fatal(released, err)
 	}
-	dir := initInto(t, "--nodes 1")
+	dir := initInto(t, "--nodes 1 --tenants greenbank,bluebank")
 	edits := [][3]string{ // the part of an error, and a replacement
 		{"accountSystem: {kind: ledger}", "      defaultPayee:", "      accountSystem: {kind: ledger}\n      defaultPayee:"},
-		{"backup.archive (from default) is needed", "\nbackup:\n", "\nbackup:\n  archive: none\n"},
+		{"backup.archive is needed", "\nbackup:\n", "\nbackup:\n  archive: none\n"},
 	}
 	for _, name := range released {
 		text := strings.ReplaceAll(readInitFile(t, ".", name), "/site/", dir+"/")

@@ -1,6 +1,9 @@
 package config
 
-import "errors"
+import (
+	"errors"
+	"fmt"
+)
 
 // checkLedger returns what the tenant at an index must add, so that its books are not left out of the backups by mistake.
 func (l *Loaded) checkLedger(tenant int) error {
@@ -19,14 +22,16 @@ var backupChoices = []struct{ key, advice string }{
 	{"backup.recipients", "set it to an age public key, or to [] if the store itself protects personal data"},
 }
 
-// validateBackupChoices rejects a backup store whose choices are left to their defaults.
-func (l *Loaded) validateBackupChoices(refuse func(key, format string, args ...any)) {
-	if l.simulators || l.Backup.Store == "" || !l.HasRole("engine") {
-		return
+// CheckBackupChoices rejects a backup store whose choices are left to their defaults. Only a node needs them: a restore does not.
+func (l *Loaded) CheckBackupChoices() error {
+	if l.Backup.Store == "" || !l.HasRole("engine") {
+		return nil
 	}
+	var missing []error
 	for _, choice := range backupChoices {
 		if l.origin[choice.key] == "default" {
-			refuse(choice.key, "is needed with backup.store: %s", choice.advice)
+			missing = append(missing, fmt.Errorf("%s is needed with backup.store: %s", choice.key, choice.advice))
 		}
 	}
+	return errors.Join(missing...)
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 )
@@ -21,7 +22,7 @@ const statedBackups = "backup: {store: /backups, interval: 0s, archive: none, re
 
 func TestALedgerOutsideTheBackupsMustBeStated(t *testing.T) {
 	const line = "accountSystem: {kind: ledger}"
-	const stated = "hub: {tenants: [{id: a, " + line + "}, {id: b, accountSystem: {url: 'postgres://db/b'}}]}"
+	const stated = "hub: {tenants: [{id: a, " + line + "}, {id: b, accountSystem: {url: 'postgres://db/b?sslmode=require'}}]}"
 	if _, err := loadYAML(t, statedBackups+"hub: {tenants: [a]}", Sources{}); err == nil || !strings.Contains(err.Error(), line) {
 		t.Errorf("a bare tenant in the file: %v", err)
 	}
@@ -43,11 +44,10 @@ func TestABackupStoreNeedsItsChoices(t *testing.T) {
 		"backup: {store: /backups}": "[backup.interval backup.archive backup.recipients]", statedBackups: "[]", "log: {level: info}": "[]",
 	} {
 		loaded, err := loadYAML(t, text, Sources{})
-		if loaded == nil {
+		if err != nil {
 			t.Fatal(err)
 		}
-		var rejected []string
-		loaded.validateBackupChoices(func(key, _ string, _ ...any) { rejected = append(rejected, key) })
+		rejected := regexp.MustCompile(`(?m)^backup\.\w+`).FindAllString(fmt.Sprint(loaded.CheckBackupChoices()), -1)
 		if fmt.Sprint(rejected) != want {
 			t.Errorf("%s lacks %v, want %s", text, rejected, want)
 		}
@@ -71,7 +71,8 @@ func TestEachStoreHasItsOwnPreviousStore(t *testing.T) {
 }
 
 func TestAStatedPreviousStoreMustBeTheDerivedOne(t *testing.T) {
-	const onServer = "{store: 'postgres://hub:secret@db/payhub?search_path=payhub_operations', previousStore: 'postgres://hub@db/payhub?"
+	const onServer = "{store: 'postgres://hub:secret@db/payhub?sslmode=require&search_path=payhub_operations', " +
+		"previousStore: 'postgres://hub@db/payhub?"
 	for operations, want := range map[string]string{
 		"{previousStore: ./data/previous.db}":                      "<nil>",
 		"{store: none, previousStore: data/previous.db}":           "<nil>",

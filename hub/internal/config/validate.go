@@ -78,7 +78,6 @@ func (l *Loaded) validate() error {
 	atLeast("gateway.security.maxConnections", l.Gateway.Security.MaxConnections, 0)
 	l.validateEngineTimes(refuse)
 	l.validateBackup(refuse)
-	l.validateBackupChoices(refuse)
 	l.validateChoices(refuse)
 	l.validateListeners(refuse)
 	l.validateSecurity(refuse)

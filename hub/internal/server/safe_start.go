@@ -11,7 +11,7 @@ import (
 
 // checkSafeStart returns the lines that a node outside payhub dev must add, because no default can stand in for them.
 func checkSafeStart(ctx context.Context, c *config.Loaded) error {
-	var missing []error
+	missing := []error{c.CheckBackupChoices()}
 	s, hasTenants := c.Gateway.Security, len(c.Hub.Tenants) > 0
 	if hasTenants && !c.StatesLogin() && (c.HasRole("gateway") || c.HasRole("hub")) {
 		missing = append(missing, errors.New("gateway.security.mode is not set, so any program on this machine could move money: "+

@@ -74,13 +74,13 @@ exporters:
   # The stream for auditors, with pseudonyms.
   - id: audit
     kind: kafka
-    brokers: {"Brokers":null}
+    brokers: ["kafka:9092"]
     topic: payhub-records
     payments: true
   # The stream that a restore rebuilds the operations store from. It has personal data in clear, as that store has.
   - id: recovery
     kind: kafka
-    brokers: {"Brokers":null}
+    brokers: ["kafka:9092"]
     topic: payhub-recovery
     create: {retention: 87600h}
     mask: false

@@ -97,7 +97,7 @@ exporters:
   # The stream for auditors, with pseudonyms.
   - id: audit
     kind: kafka
-    brokers: {"Brokers":null}
+    brokers: ["kafka:9092"]
     topic: payhub-records
     payments: true
 log:
