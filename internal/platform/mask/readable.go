@@ -12,6 +12,8 @@ var readable = map[treatment][]string{
 		"transactionId", "clientRefId", "correlationId", "clientCorrelationId", "requestId", "transactionRequestId", "transferId", "quoteId",
 		"batchId", "originalTransactionId", "reference", "businessKey", "amount", "timestamp", "resource", "checksum", "processInstanceKey",
 		"elementInstanceKey", "jobKey", "key",
+		// The figures of a signed day.
+		"reconciliationId", "opening", "closing", "statementBalance", "difference",
 	},
 	// The hub's states and times, and the ids of institutions, models and payments.
 	harmless: {
@@ -19,7 +21,7 @@ var readable = map[treatment][]string{
 		"currency", "payerCurrency", "amountType", "bearer", "partyIdType", "scenario", "initiator", "initiatorType", "latePolicy", "notified",
 		"tenant", "tenantId", "payeeTenant", "payeeTenantId", "fspId", "payerFsp",
 		"payeeFsp", "initiatorFspId", "destinationFspId", "source", "channel",
-		"id", "actionId", "refundId", "refundOf", "incomingTransferId", "holdKey", "releaseKey", "incidentKey", "inboxKey",
+		"id", "actionId", "refundId", "refundOf", "incomingTransferId", "holdKey", "releaseKey", "incidentKey", "inboxKey", "place",
 		"process", "bpmnProcessId", "elementId", "method", "api", "at", "until", "expiration", "originDate", "takenAt",
 		// Payments with legs, in their variables and journals.
 		"side", "leg", "finding", "rail", "payerRail", "payeeRail", "rounding", "traceparent",
