@@ -42,6 +42,7 @@ func accountsOf(tenant string) (accounts []ledger.AccountSpec) {
 		aliases := []ams.PartyID{{Type: "MSISDN", Identifier: id}, {Type: "ACCOUNT_ID", Identifier: id}}
 		accounts = append(accounts, ledger.AccountSpec{Account: ams.Account(id), Holder: "Holder", Opening: kes(ample), Aliases: aliases})
 	}
+	accounts[0].Opening = kes(0) // Money in suspense that no item accounts for is a break.
 	return accounts
 }
 

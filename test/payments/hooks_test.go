@@ -176,6 +176,7 @@ func TestThePayeesScreeningHookDecides(t *testing.T) {
 					t.Errorf("the payer learns the payee's reason: %+v", reason)
 				}
 			}
+			testkit.Eventually(t, "the payee is credited", func() bool { return h.AccountOf(dev.PayeeBank).Balance == "10.00" })
 			h.expectBalances("990.00", "10.00", "0.00")
 		})
 	}

@@ -12,6 +12,7 @@ func TestAMemberOfAClusterRefusesALedgerFile(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		r := dev.Run(t, nil, append([]string{
 			"server", "--engine.data", t.TempDir(), "--hub.tenants", "[greenbank]", "--operations.store", "none",
+			"--gateway.security.mode", "none", "--audit.waived", "true",
 			"--engine.clusterSize", "3", "--engine.initialContactPoints", "[" + hubtest.FreeAddress(t) + "]",
 			"--node-listen", "127.0.0.1:0", "--gossip-listen", "127.0.0.1:0",
 		}, dev.FreePorts()...)...)
