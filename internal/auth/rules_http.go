@@ -254,6 +254,8 @@ var HTTPRules = map[string]Rule{
 	"GET /api/v1/booking-rules/{tenant}":                   byTenant(Read),
 	"POST /api/v1/booking-rules/{tenant}/{id}/end":         byTenant(Money),
 	"POST /api/v1/lint":                                    whole(Read),
+	"GET /api/v1/statement-layouts/{tenant}":               byTenant(Read),
+	"POST /api/v1/statement-layouts/{tenant}/delete":       byTenant(Repair),
 	"POST /api/v1/statements/preview":                      byTenant(Repair),
 	"POST /api/v1/reconciliations/{id}/withdraw":           byTenant(Money),
 	"POST /api/v1/reconciliations/{id}/accept":             byTenant(Money),

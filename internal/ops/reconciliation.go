@@ -73,6 +73,8 @@ const (
 type StatementOptions struct {
 	// Name is the file's name.
 	Name string `json:"name,omitempty"`
+	// Layout names a saved layout, which the other options change.
+	Layout string `json:"layout,omitempty"`
 	// Columns maps names such as id, amount and status to the file's headings, or to positions such as #9. Common headings need no entry.
 	Columns map[string]string `json:"columns,omitempty"`
 	// Currency is that of rows which name none.
@@ -87,6 +89,7 @@ type StatementOptions struct {
 	End    string   `json:"end,omitempty"`
 	// Headings are those of the file that a layout was saved from, if it fits only files with the same header.
 	Headings []string `json:"headings,omitempty"`
+	TableNotation
 	// Covers narrows the payments that must be on the statement: incoming, outgoing, external.
 	Covers []string `json:"covers,omitempty"`
 	// Rail is the id of the one rail whose payments must be on it. Without it, that follows from the payments that its rows match.

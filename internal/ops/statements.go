@@ -80,6 +80,8 @@ type StoredStatement struct {
 	List bool `json:"list,omitempty"`
 	// FeesIncluded reports that the amounts of its rows include their fees.
 	FeesIncluded bool `json:"feesIncluded,omitempty"`
+	// FeesExtra reports that its rows have moved their fees on top of their amounts.
+	FeesExtra bool `json:"feesExtra,omitempty"`
 	// Replaces are the runs whose statements it has replaced.
 	Replaces []string `json:"replaces,omitempty"`
 	// Repeats are the runs that have stored some of its rows before.
@@ -164,11 +166,6 @@ func (s Statements) AddRows(ctx context.Context, lease Lease, rows []StatementRo
 	})
 }
 
-// Layouts returns a tenant's saved layouts. SaveAs is the name of each.
-func (s Statements) Layouts(ctx context.Context, tenant string) ([]StatementOptions, error) {
-	return allJSON[StatementOptions](ctx, s.store, "SELECT record FROM statement_layouts WHERE tenant = ? ORDER BY name", tenant)
-}
-
 // RunOutcome is what a finished run leaves for later runs and for the day close.
 type RunOutcome struct {
 	Figures DayFigures
@@ -198,14 +195,11 @@ func (r Reconciliations) Finish(ctx context.Context, lease Lease, run Reconcilia
 			t.exec("INSERT INTO statements (run, tenant, record) VALUES (?, ?, ?)", run.ID, run.Tenant, t.encode(outcome.Statement))
 		}
 		if s := run.Statement; s != nil && s.SaveAs != "" {
-			layout := StatementOptions{SaveAs: s.SaveAs, Columns: s.Columns, Currency: s.Currency, Covers: s.Covers, Rail: s.Rail}
-			layout.Directions, layout.DateOrder = s.Directions, s.DateOrder
-			layout.Reference, layout.Ignore, layout.End = s.Reference, s.Ignore, s.End
-			if outcome.Statement != nil {
+			layout := s.AsLayout()
+			if layout.Headings = nil; outcome.Statement != nil {
 				layout.Headings = outcome.Statement.Summary.Headings
 			}
-			t.exec(`INSERT INTO statement_layouts (tenant, name, record) VALUES (?, ?, ?)
-				ON CONFLICT (tenant, name) DO UPDATE SET record = excluded.record`, run.Tenant, s.SaveAs, t.encode(layout))
+			t.saveLayout(run.Tenant, layout)
 		}
 		t.exec(`INSERT INTO day_figures (tenant, day, read_at, record) VALUES (?, ?, ?, ?) ON CONFLICT (tenant, day)
 			DO UPDATE SET read_at = excluded.read_at, record = excluded.record WHERE day_figures.read_at <= excluded.read_at`,

@@ -21,8 +21,8 @@ const maxHeaderLine = 32 << 10
 // maxCells is the width of a spreadsheet, which may export all its empty columns.
 const maxCells = 16_384
 
-func readCSV(content []byte, v Visitor) *Error {
-	text, guessed, problem := decode(content)
+func (d Dialect) readCSV(content []byte, v Visitor) *Error {
+	text, guessed, problem := d.decode(content)
 	if problem != nil {
 		return problem
 	}
@@ -33,7 +33,7 @@ func readCSV(content []byte, v Visitor) *Error {
 	if err := filelimit.NewBudget(maxRecords).AddLines(text); err != nil {
 		return limitOrDamage(err)
 	}
-	separator, offset := findHeader(text, v)
+	separator, offset := d.findHeader(text, v)
 	if separator == 0 {
 		return ErrNoHeader
 	}
@@ -49,6 +49,12 @@ func readCSV(content []byte, v Visitor) *Error {
 		return &Error{fmt.Sprintf("line %d", skipped+line), fmt.Sprintf("has more than %d columns", maxCells)}
 	}
 	reader := newReader(text[offset:], separator)
+	if reader.LazyQuotes = d.BareQuotes; d.BareQuotes {
+		if err := checkQuotedFields(text[offset:], separator); err != nil {
+			return syntaxError(err, skipped)
+		}
+	}
+	format := Format{Separator: separator, GuessedEncoding: guessed}
 	for header := true; ; header = false {
 		cells, err := reader.Read()
 		if errors.Is(err, io.EOF) {
@@ -62,27 +68,43 @@ func readCSV(content []byte, v Visitor) *Error {
 		if !trim(cells) {
 			continue
 		}
-		if header && !v.Header(Format{separator, guessed}, row, above) || !header && !v.Row(row) {
+		if header && !d.begin(v, format, row, above) || !header && !v.Row(row) {
 			return nil
+		}
+	}
+}
+
+// checkQuotedFields fails at a field in quotes that does not end. A lenient reader would put the following rows into it.
+func checkQuotedFields(text string, separator rune) error {
+	reader := newReader(text, separator)
+	reader.ReuseRecord = true
+	for {
+		switch _, err := reader.Read(); {
+		case errors.Is(err, io.EOF):
+			return nil
+		case err != nil && !errors.Is(err, csv.ErrBareQuote):
+			return err
 		}
 	}
 }
 
 // tooWide returns the line in which a row exceeds maxCells, or 0. Package csv would allocate for every cell before it returns the row.
 func tooWide(text string, separator rune) int {
-	line, cells, quoted := 1, 1, false
+	line, cells, quoted, isBare := 1, 1, false, false
 	for _, c := range text {
 		switch {
-		case c == '"':
+		case c == '"' && !isBare:
 			quoted = !quoted
 		case c == '\n' && quoted:
 			line++
 		case c == '\n':
-			line, cells = line+1, 1
+			line, cells, isBare = line+1, 1, false
 		case c == separator && !quoted:
-			if cells++; cells > maxCells {
+			if cells, isBare = cells+1, false; cells > maxCells {
 				return line
 			}
+		case !quoted && c != ' ':
+			isBare = true
 		}
 	}
 	return 0
@@ -91,19 +113,26 @@ func tooWide(text string, separator rune) int {
 func newReader(text string, separator rune) *csv.Reader {
 	reader := csv.NewReader(strings.NewReader(text))
 	reader.Comma, reader.FieldsPerRecord = separator, -1
-	reader.TrimLeadingSpace = separator != '\t' // it would swallow empty cells
+	reader.TrimLeadingSpace = separator != '\t' && separator != ' ' // it would swallow empty cells
 	return reader
 }
 
 // findHeader returns the separator and the offset of the header line; the separator is 0 if there is no header.
-func findHeader(text string, v Visitor) (separator rune, offset int) {
-	tried := 0
+func (d Dialect) findHeader(text string, v Visitor) (separator rune, offset int) {
+	separators := []rune(",;\t|")
+	if d.Separator != 0 {
+		separators = []rune{d.Separator}
+	}
+	tried, number := 0, 0
 	for line := range strings.Lines(text) {
-		if strings.TrimSpace(line) != "" {
+		if number++; strings.TrimSpace(line) != "" && number >= d.firstLine() {
 			if tried++; tried > MaxTitleRows+1 || len(line) > maxHeaderLine {
 				break
 			}
-			for _, separator := range ",;\t|" {
+			if d.firstLine() > 0 {
+				return widest(line, separators), offset
+			}
+			for _, separator := range separators {
 				if cells := split(line, separator); trim(cells) && v.IsHeader(cells) {
 					return separator, offset
 				}
@@ -112,6 +141,17 @@ func findHeader(text string, v Visitor) (separator rune, offset int) {
 		offset += len(line)
 	}
 	return 0, 0
+}
+
+// widest returns the separator that divides a line into most cells. Of equal ones it is the last, because a comma may be a decimal mark.
+func widest(line string, separators []rune) (best rune) {
+	most := 0
+	for _, separator := range separators {
+		if cells := len(split(line, separator)); cells >= most {
+			best, most = separator, cells
+		}
+	}
+	return best
 }
 
 // split reads one line leniently: a title may have any quotes.
@@ -139,11 +179,10 @@ func syntaxError(err error, skipped int) *Error {
 
 // decode returns the text of UTF-8 or UTF-16 content, or with guessed set, of content that is plausible as Windows-1252.
 func decode(content []byte) (text string, guessed bool, problem *Error) {
-	notUnicode := fileError("is not UTF-8: save it as CSV UTF-8")
 	if order, ok := utf16Order(content); ok {
 		decoded, err := unicode.UTF16(order, unicode.UseBOM).NewDecoder().Bytes(content)
 		if err != nil || bytes.ContainsRune(decoded, utf8.RuneError) || bytes.IndexByte(decoded, 0) >= 0 {
-			return "", false, notUnicode
+			return "", false, ErrEncoding
 		}
 		return string(decoded), false, nil
 	}
@@ -152,11 +191,11 @@ func decode(content []byte) (text string, guessed bool, problem *Error) {
 		return string(content), false, nil
 	}
 	if marked || !westernText(content) {
-		return "", false, notUnicode
+		return "", false, ErrEncoding
 	}
 	decoded, err := charmap.Windows1252.NewDecoder().Bytes(content)
 	if err != nil || bytes.ContainsRune(decoded, utf8.RuneError) {
-		return "", false, notUnicode
+		return "", false, ErrEncoding
 	}
 	return string(decoded), true, nil
 }

@@ -19,8 +19,13 @@ func IsForeignSymbol(r rune, currency money.Currency) bool {
 	if !unicode.Is(unicode.Sc, r) {
 		return false
 	}
+	return !strings.ContainsRune(Symbol(currency)+furtherSymbols[currency], r)
+}
+
+// Symbol returns the local symbol of a currency, such as $ or zł.
+func Symbol(currency money.Currency) string {
 	unit, _ := iso.ParseISO(string(currency)) // an unknown currency has no symbol
-	return !strings.ContainsRune(fmt.Sprint(iso.NarrowSymbol(unit))+furtherSymbols[currency], r)
+	return fmt.Sprint(iso.NarrowSymbol(unit))
 }
 
 // WithoutCurrency removes one symbol or code before or after an amount. The error says that it is another currency's.

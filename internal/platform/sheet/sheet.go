@@ -44,7 +44,10 @@ func (r Row) Check(i int, isAmount bool) error {
 
 // Format says how a table was stored.
 type Format struct {
-	Separator rune // 0 for a workbook
+	Separator rune   // 0 for a workbook
+	Sheet     string // the worksheet of a workbook
+	// DecimalMark is a point or a comma, if the caller knows it. Otherwise a number must have only one reading.
+	DecimalMark byte
 	// GuessedEncoding reports that the file is not Unicode and was read as Windows-1252.
 	GuessedEncoding bool
 }
@@ -75,15 +78,21 @@ func fileError(what string) *Error { return &Error{"the file", what} }
 // ErrNoHeader means that the visitor recognised none of the first rows as the header.
 var ErrNoHeader = fileError("has no row that names the columns")
 
+// ErrEncoding means that a file is neither Unicode nor plausible as Windows-1252.
+var ErrEncoding = fileError("is not UTF-8: save it as CSV UTF-8")
+
 // Read passes the table in content to v. The format is detected from the content.
-func Read(content []byte, v Visitor) *Error {
+func Read(content []byte, v Visitor) *Error { return Dialect{}.Read(content, v) }
+
+// Read passes the table in content to v.
+func (d Dialect) Read(content []byte, v Visitor) *Error {
 	switch {
 	case bytes.HasPrefix(content, []byte("PK\x03\x04")):
-		return readWorkbook(content, v)
+		return d.readWorkbook(content, v)
 	case bytes.HasPrefix(content, []byte("\xd0\xcf\x11\xe0")):
 		return fileError("is an xls workbook or is protected by a password: save it as xlsx without a password, or as CSV")
 	}
-	return readCSV(content, v)
+	return d.readCSV(content, v)
 }
 
 // trim removes white space and invisible characters around each cell, and reports whether any cell has content.

@@ -2,6 +2,7 @@ package sheet
 
 import (
 	"errors"
+	"fmt"
 	"regexp"
 	"strings"
 
@@ -23,6 +24,13 @@ var (
 		"write it without a thousands separator, and with fewer or more than three decimals")
 )
 
+var pointsAndCommas = strings.NewReplacer(".", "_", ",", "_")
+
+// isWhole reports whether digits have no group marks, or have them in their places.
+func isWhole(digits string) bool {
+	return !strings.Contains(digits, "_") || grouped.MatchString(digits)
+}
+
 // Decimal returns cell i as a plain decimal such as 1234.50 with at most scale decimals, where that loses nothing. Text that
 // is not a number in a known notation is returned unchanged, for the caller to reject.
 func (r Row) Decimal(i int, format Format, scale int) (string, error) {
@@ -35,7 +43,12 @@ func (r Row) Decimal(i int, format Format, scale int) (string, error) {
 		return text, nil
 	}
 	whole, fraction := groupMarks.Replace(text), ""
-	if at := strings.LastIndexAny(whole, ".,"); at >= 0 && strings.Count(whole, whole[at:at+1]) == 1 {
+	if format.DecimalMark != 0 {
+		whole, fraction, _ = strings.Cut(whole, string(format.DecimalMark))
+		if whole = pointsAndCommas.Replace(whole); strings.ContainsAny(fraction, ".,_") || !isWhole(whole) {
+			return "", fmt.Errorf("is not a number with the decimal mark %q", format.DecimalMark)
+		}
+	} else if at := strings.LastIndexAny(whole, ".,"); at >= 0 && strings.Count(whole, whole[at:at+1]) == 1 {
 		mark := whole[at]
 		whole, fraction = whole[:at], whole[at+1:]
 		// The separator tells the locale, but only a currency with three decimals makes 1.500 a likely decimal.
@@ -50,7 +63,7 @@ func (r Row) Decimal(i int, format Format, scale int) (string, error) {
 	if strings.Contains(whole, ".") && strings.Contains(whole, ",") || strings.Contains(fraction, "_") {
 		return text, nil
 	}
-	if whole = strings.NewReplacer(".", "_", ",", "_").Replace(whole); strings.Contains(whole, "_") && !grouped.MatchString(whole) {
+	if whole = pointsAndCommas.Replace(whole); !isWhole(whole) {
 		return text, nil
 	}
 	if len(fraction) > scale && strings.Trim(fraction[scale:], "0") == "" {

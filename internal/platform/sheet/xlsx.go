@@ -15,7 +15,7 @@ const maxSheets = 64
 var errDamaged = fileError("is not an xlsx workbook, or is damaged: save it as xlsx or CSV")
 
 // readWorkbook reads the one visible worksheet that has a header, and shows v the rows of the others.
-func readWorkbook(content []byte, v Visitor) *Error {
+func (d Dialect) readWorkbook(content []byte, v Visitor) *Error {
 	longNumbers := map[string]bool{}
 	if problem := checkArchive(content, longNumbers); problem != nil {
 		return problem
@@ -33,13 +33,15 @@ func readWorkbook(content []byte, v Visitor) *Error {
 		return errDamaged
 	case len(names) > maxSheets:
 		return fileError(fmt.Sprintf("has more than %d worksheets", maxSheets))
+	case d.Sheet != "" && !slices.Contains(names, d.Sheet):
+		return fileError(fmt.Sprintf("has no worksheet %.40q, only %.40q", d.Sheet, names))
 	}
 	table, headerLine := "", 0
 	for _, name := range names {
-		if visible, err := book.GetSheetVisible(name); err != nil || !visible {
+		if visible, err := book.GetSheetVisible(name); err != nil || !visible || d.Sheet != "" && d.Sheet != name {
 			continue
 		}
-		switch line := findHeaderRow(book, name, v); {
+		switch line := d.findHeaderRow(book, name, v); {
 		case line > 0 && table != "":
 			return fileError(fmt.Sprintf("has several worksheets with a table, %.40q and %.40q: send each as a file of its own", table, name))
 		case line > 0:
@@ -49,7 +51,7 @@ func readWorkbook(content []byte, v Visitor) *Error {
 	if table == "" {
 		return ErrNoHeader
 	}
-	if problem := readTable(book, table, headerLine, longNumbers, v); problem != nil {
+	if problem := d.readTable(book, table, headerLine, longNumbers, v); problem != nil {
 		return problem
 	}
 	for _, name := range slices.DeleteFunc(names, func(name string) bool { return name == table }) {
@@ -61,7 +63,7 @@ func readWorkbook(content []byte, v Visitor) *Error {
 }
 
 // readTable passes the worksheet with the header to v.
-func readTable(book *excelize.File, name string, headerLine int, longNumbers map[string]bool, v Visitor) (problem *Error) {
+func (d Dialect) readTable(book *excelize.File, name string, headerLine int, longNumbers map[string]bool, v Visitor) (problem *Error) {
 	marks, err := readMarkup(book, name)
 	if err != nil {
 		return errDamaged
@@ -69,7 +71,7 @@ func readTable(book *excelize.File, name string, headerLine int, longNumbers map
 	var above []Row
 	if failed := eachRow(book, name, func(row Row, hidden bool) bool {
 		row.longNumbers = longNumbers
-		if row.Line > headerLine {
+		if row.Line > headerLine || d.NoHeader && row.Line == headerLine {
 			marks.apply(&row)
 		}
 		unclear := ""
@@ -80,7 +82,7 @@ func readTable(book *excelize.File, name string, headerLine int, longNumbers map
 			above = append(above, row)
 			return true
 		case row.Line == headerLine:
-			return v.Header(Format{}, row, above)
+			return d.begin(v, Format{Sheet: name}, row, above)
 		case hidden, marks.flat[row.Line]:
 			unclear = "is hidden or filtered out, so it is unclear whether it counts: show it or delete it"
 		case marks.struck[row.Line]:
@@ -97,13 +99,13 @@ func readTable(book *excelize.File, name string, headerLine int, longNumbers map
 }
 
 // findHeaderRow returns the line of a worksheet's header, or 0. A worksheet that cannot be read has none.
-func findHeaderRow(book *excelize.File, name string, v Visitor) (line int) {
+func (d Dialect) findHeaderRow(book *excelize.File, name string, v Visitor) (line int) {
 	tried := 0
 	_ = eachRow(book, name, func(row Row, _ bool) bool {
-		if row.empty() {
+		if row.empty() || row.Line < d.firstLine() {
 			return true
 		}
-		if v.IsHeader(row.Cells) {
+		if d.firstLine() > 0 || v.IsHeader(row.Cells) {
 			line = row.Line
 		}
 		tried++

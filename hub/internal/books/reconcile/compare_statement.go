@@ -43,6 +43,7 @@ func (r *rules) unbookedRows(g *group, p *payment, v *verdict) (rows []line) {
 		l.booked, l.isMatched = r.bookings.amounts[l.ID], isMatch(l.ID) || isMatch(storedID(l.ID)) // The match of a sum holds for its shares.
 		l.Amount.Minor -= l.booked
 		l.inBalance, l.includesFee = len(r.statementOf(l).Summary.Balances) > 0, r.statementOf(l).FeesIncluded
+		l.excludesFee = r.statementOf(l).FeesExtra
 		if p != nil && !r.limits.mayAccompany(l, p) {
 			l.Kind = statement.Payment
 		}
@@ -342,7 +343,7 @@ func (p *payment) moved() amount {
 	return amount{}
 }
 
-// matches reports whether a row has the payment's amount. Statements give amounts gross or net of their fee.
+// matches reports whether a row has the payment's amount. That may be gross or net of its fee, unless the statement shows which.
 func (p *payment) matches(l line) bool {
 	want, got := p.Amount, l.size()
 	if p.Transferred.Currency == got.Currency || p.HasLegs && p.External {
@@ -352,7 +353,7 @@ func (p *payment) matches(l line) bool {
 		want = p.Target
 	}
 	difference := got.Minor - want.Minor
-	explained := difference == 0 || difference == l.Fee || difference == -l.Fee
+	explained := difference == 0 || !l.excludesFee && (difference == l.Fee || difference == -l.Fee)
 	if l.includesFee && l.Directed { // The fee is money out, so it cannot explain that less has left.
 		explained = difference == 0 || amount{Minor: l.Amount.Minor + l.Fee}.abs().Minor == want.Minor
 	}

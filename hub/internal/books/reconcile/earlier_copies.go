@@ -50,7 +50,10 @@ func (r *intake) joinEarlierCopies(ctx context.Context, lines []line, matches []
 	}
 	for i, l := range lines {
 		for _, name := range l.Names() {
-			key := stored[namedRow{name, l.Day, amount(l.Amount)}]
+			key := stored[namedRow{name, cmp.Or(l.Day, l.Date), amount(l.Amount)}]
+			if l.IsReread() {
+				key = cmp.Or(key, stored[namedRow{name, l.Date, amount(l.Amount)}])
+			}
 			if key == "" || key == l.Key {
 				continue
 			}
@@ -64,6 +67,33 @@ func (r *intake) joinEarlierCopies(ctx context.Context, lines []line, matches []
 	return nil
 }
 
+// joinPlainerReadings gives a row the key under which it was stored without references, when its layout did not read its date or its
+// further lines. Under a new key it would count twice, and could be credited twice.
+func (r *intake) joinPlainerReadings(ctx context.Context, lines []line) error {
+	if len(r.statements) == 0 || r.options.Replace {
+		return nil
+	}
+	formerKeys := map[string][]int{}
+	for i, l := range lines {
+		if !l.IsReread() {
+			continue
+		}
+		plain := line{Row: statement.Row{Date: l.Date, Amount: l.Amount}}
+		for _, plain.Text = range []string{l.Text, firstLine(l.Text)} {
+			for _, plain.Day = range []string{l.Day, ""} {
+				formerKeys[r.keyOf(plain)] = append(formerKeys[r.keyOf(plain)], i)
+			}
+		}
+	}
+	return r.eachStored(ctx, slices.Sorted(maps.Keys(formerKeys)), func(stored line) {
+		for _, i := range formerKeys[stored.Key] {
+			if l := lines[i]; !r.statementOf(stored).List && stored.Date == l.Date && isSameText(stored.Text, storedText(l.Text)) {
+				lines[i].Key = stored.Key
+			}
+		}
+	})
+}
+
 // storedKeys indexes the rows that are stored under some keys. It skips those of lists, which the run's statement may replace.
 func (r *intake) storedKeys(ctx context.Context, keys []string) (map[namedRow]string, error) {
 	stored := map[namedRow]string{}
@@ -72,7 +102,7 @@ func (r *intake) storedKeys(ctx context.Context, keys []string) (map[namedRow]st
 			return
 		}
 		for _, name := range l.Names() {
-			stored[namedRow{name, l.Day, amount(l.Amount)}] = l.Key
+			stored[namedRow{name, cmp.Or(l.Day, l.Date), amount(l.Amount)}] = l.Key
 		}
 	})
 	return stored, err
@@ -108,12 +138,13 @@ type printedRow struct {
 }
 
 func (l line) printed() printedRow {
-	return printedRow{l.Account, l.Receipt, l.Day, l.Text, amount(l.Amount), l.Status}
+	return printedRow{l.Account, l.Receipt, l.Day, firstLine(l.Text), amount(l.Amount), l.Status}
 }
 
 // loadBookedRows reads the rows of the day that are booked in the journal or in a set, with the other rows under their keys.
 func (r *intake) loadBookedRows(ctx context.Context) error {
-	if !r.options.Replace {
+	mayBeReplaced := func(s ops.StoredStatement) bool { return s.Date == r.date && (r.options.Replace || s.List) }
+	if !slices.ContainsFunc(r.statements, mayBeReplaced) {
 		return nil
 	}
 	keys := r.bookings.sets.keys()
@@ -126,7 +157,7 @@ func (r *intake) loadBookedRows(ctx context.Context) error {
 	return r.eachStored(ctx, slices.Compact(slices.Sorted(slices.Values(keys))), func(l line) {
 		from := r.statementOf(l)
 		isOfRail := r.options.Rail == "" || placeOf(from) == ops.PlaceRailPrefix+r.options.Rail
-		if from.Date == r.date && isOfRail && l.ID != "" {
+		if mayBeReplaced(*from) && isOfRail && l.ID != "" {
 			r.bookedRows[l.printed()] = append(r.bookedRows[l.printed()], l)
 		}
 	})
@@ -135,8 +166,12 @@ func (r *intake) loadBookedRows(ctx context.Context) error {
 // keepBookedID gives a row of a replacement the id and the key that it was stored under, and reports whether it did. A new id would
 // depend on the payments that the hub has learnt of since. The row would lose its booking, and get a break that invites a second one.
 func (r *intake) keepBookedID(l *line) bool {
-	copies := r.bookedRows[l.printed()]
-	if len(copies) == 0 {
+	printed := l.printed()
+	if l.IsReread() && len(r.bookedRows[printed]) == 0 {
+		printed.day = ""
+	}
+	copies := r.bookedRows[printed]
+	if len(copies) == 0 || !r.options.Replace && !l.IsReread() {
 		return false
 	}
 	stored := copies[0]
@@ -144,6 +179,6 @@ func (r *intake) keepBookedID(l *line) bool {
 	if !isBooked && !slices.Equal(stored.References, l.References) { // A corrected layout may have found its payment.
 		return false
 	}
-	l.ID, l.Key, r.bookedRows[l.printed()] = stored.ID, stored.Key, copies[1:]
+	l.ID, l.Key, r.bookedRows[printed] = stored.ID, stored.Key, copies[1:]
 	return true
 }

@@ -96,6 +96,9 @@ func (s *Service) startWithHeldFile(ctx context.Context, request ops.Reconciliat
 	if earlier.Held == nil || earlier.Held.AcceptedAs != "" {
 		return request, InvalidError{errors.New("the statement is no longer held")}
 	}
+	if err := s.checkHeldLayout(ctx, earlier); err != nil {
+		return request, err
+	}
 	var content []byte
 	if !earlier.Held.FromRail {
 		if content, err = s.runs.HeldFile(ctx, earlier.ID); err != nil {

@@ -15,6 +15,19 @@ import (
 // maxText bounds the stored description of a row, in bytes.
 const maxText = 400
 
+func storedText(text string) string { return strings.ToValidUTF8(text[:min(len(text), maxText)], "") }
+
+// firstLine returns a description without the lines that a layout may or may not add to it.
+func firstLine(text string) string {
+	first, _, _ := strings.Cut(text, "\n")
+	return first
+}
+
+// isSameText reports whether two descriptions are equal, or one has further lines.
+func isSameText(a, b string) bool {
+	return foldText(a) == foldText(b) || strings.HasPrefix(a, b+"\n") || strings.HasPrefix(b, a+"\n")
+}
+
 // line is a row of a statement, or a total or balance that its rows contradict. Its JSON form is stored.
 type line struct {
 	statement.Row
@@ -53,7 +66,8 @@ type line struct {
 	// inBalance reports that its statement has balances, which the row has changed if it moves.
 	inBalance bool
 	// includesFee reports that its amount is known to be all that it has moved.
-	includesFee bool
+	// excludesFee reports that it is known to have moved its fee too.
+	includesFee, excludesFee bool
 }
 
 // part names the rows of its statement that cannot repeat each other: those of one file in an archive, or of all its pages.
@@ -114,7 +128,7 @@ func (s *sourced) repeats(o *sourced) bool {
 		return false
 	case !s.Directed && (s.Kind == statement.Reversal) != (o.Kind == statement.Reversal):
 		return false
-	case sameFormat && s.EntryID == "" && len(s.References) == 0 && o.Text != "" && foldText(s.Text) != foldText(o.Text):
+	case sameFormat && s.EntryID == "" && len(s.References) == 0 && o.Text != "" && !isSameText(s.Text, o.Text):
 		return false
 	case s.Day != "" && o.Day != "":
 		return s.Day == o.Day || s.Date == o.Date

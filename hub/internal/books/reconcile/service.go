@@ -107,6 +107,12 @@ type InvalidError struct{ error }
 // Start validates and queues a run with the request's ID, Tenant, Date, By, DryRun, Statement, Accepts, Withdraws and Approved. It is
 // idempotent by the ID. A Statement without content is read from its rail.
 func (s *Service) Start(ctx context.Context, request ops.Reconciliation, statement []byte) (ops.Reconciliation, error) {
+	if request.Statement != nil && request.Accepts == "" { // A held statement has its layout as the approver has seen it.
+		options, err := s.withNamedLayout(ctx, request.Tenant, *request.Statement)
+		if request.Statement = &options; err != nil {
+			return request, err
+		}
+	}
 	if err := s.validate(request, statement); err != nil {
 		return request, InvalidError{err}
 	}
@@ -184,17 +190,23 @@ func (s *Service) repeat(ctx context.Context, request ops.Reconciliation) error 
 	return err
 }
 
-// Inspect returns the beginning of a tenant's file, if that cannot be read without naming its columns.
-func (s *Service) Inspect(ctx context.Context, tenant string, o ops.StatementOptions, content []byte) (statement.Preview, error) {
+// Inspect shows how a tenant's file is read for a date, which may be empty.
+func (s *Service) Inspect(ctx context.Context, tenant, date string, o ops.StatementOptions, content []byte) (statement.Preview, error) {
+	o, err := s.withNamedLayout(ctx, tenant, o)
+	if err != nil {
+		return statement.Preview{}, err
+	}
 	if err := layoutOf(o).Validate(); err != nil {
 		return statement.Preview{}, InvalidError{err}
 	}
-	content, err := s.Tenants[tenant].decrypt(o.Rail, content)
+	content, err = s.Tenants[tenant].decrypt(o.Rail, content)
 	if err != nil {
 		return statement.Preview{}, InvalidError{err}
 	}
 	saved, err := ops.NewStatements(s.store).Layouts(ctx, tenant)
-	return statement.Inspect(content, readOptions(o, saved)), err
+	options := readOptions(o, saved)
+	options.Day, _ = time.Parse(time.DateOnly, date) // The run rejects an invalid one.
+	return statement.Inspect(content, options), err
 }
 
 // archive copies the finished runs into the log. One correlation key keeps their parts in one partition, and so in order.

@@ -9,7 +9,6 @@ import (
 	"maps"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/payhub/payhub/hub/internal/books/statement"
@@ -23,14 +22,6 @@ const (
 	coversOutgoing = "outgoing"
 	coversExternal = "external"
 )
-
-func layoutOf(o ops.StatementOptions) statement.Layout {
-	return statement.Layout{
-		Name: o.SaveAs, Columns: o.Columns, Currency: o.Currency,
-		Directions: o.Directions, DateOrder: statement.DateOrder(o.DateOrder),
-		Reference: o.Reference, Ignore: o.Ignore, End: o.End, Headings: o.Headings,
-	}
-}
 
 // checkStatementOptions validates options before a file is read with them.
 func checkStatementOptions(o *ops.StatementOptions) error {
@@ -62,15 +53,11 @@ type survey struct {
 	settled map[string]int64
 	// first and last bound the lives of these payments, in ms since the epoch.
 	first, last int64
-	// negativeOut and negativeIn are how many more undirected rows of outgoing and of incoming payments are negative than positive.
-	negativeOut, negativeIn int64
+	// signed reports that the signs of the undirected rows are directions.
+	signed bool
 	// totals add up the positive and the negative rows apart.
 	totals moveSums
 }
-
-// signed reports whether the signs of the undirected rows are directions. A list without directions has negative rows too, but only
-// to reverse positive ones.
-func (s *survey) signed() bool { return s.negativeOut > 0 || s.negativeIn > 0 }
 
 func (s *survey) add(row statement.Row, match alias) {
 	s.rows++
@@ -94,14 +81,6 @@ func (s *survey) add(row statement.Row, match alias) {
 	if len(match.Left) == 0 {
 		s.settled[match.Place]++
 	}
-	if row.Directed {
-		return
-	}
-	surplus := &s.negativeOut
-	if match.Incoming {
-		surplus = &s.negativeIn
-	}
-	*surplus -= int64(cmp.Compare(row.Amount.Minor, 0))
 }
 
 // intake collects the rows that a run compares: those of its own statement, and the stored ones. It sorts them in a scratch file of its
@@ -148,6 +127,7 @@ func readOptions(o ops.StatementOptions, saved []ops.StatementOptions) statement
 func (r *intake) fileOptions(saved []ops.StatementOptions) statement.Options {
 	options := readOptions(*r.options, saved)
 	options.Day, _ = time.Parse(time.DateOnly, r.date) // it was validated
+	options.Closings = r.earlierClosings()
 	if len(r.currencies) == 1 {
 		options.UsualCurrency = string(r.currencies[0])
 	}
@@ -171,7 +151,10 @@ func (r *intake) loadStatement(ctx context.Context, content []byte) error {
 	if err != nil {
 		return err
 	}
-	r.isOldestFirst = summary.OldestFirst
+	if err := r.checkLayoutIsUsed(content, saved, summary.Headings); err != nil {
+		return err
+	}
+	r.isOldestFirst, r.survey.signed = summary.OldestFirst, summary.Signed
 	declared, s := *r.options, &r.survey
 	i := slices.IndexFunc(saved, func(o ops.StatementOptions) bool { return o.SaveAs == summary.Layout })
 	if i >= 0 && len(declared.Columns) == 0 {
@@ -285,16 +268,16 @@ func (r *intake) addRows(ctx context.Context, rows []statement.Row) error {
 			l.InCreditText = r.scratch.resolve(row.Declared()...).Key == "" && row.Identify().Evidence != rowmatch.Declared
 		}
 		l.Key = cmp.Or(match.Key, r.keyOf(l))
-		l.Text = strings.ToValidUTF8(l.Text[:min(len(l.Text), maxText)], "")
 		lines[i] = l
 	}
 	if err := r.joinEarlierCopies(ctx, lines, matches); err != nil {
 		return err
 	}
-	if err := r.joinEntries(ctx, lines); err != nil {
+	if err := errors.Join(r.joinPlainerReadings(ctx, lines), r.joinEntries(ctx, lines)); err != nil {
 		return err
 	}
 	for _, l := range lines {
+		l.Text = storedText(l.Text)
 		key := l.Key
 		if r.keepBookedID(&l) {
 			key = cmp.Or(r.scratch.resolve(l.Key).Key, l.Key)
@@ -341,10 +324,10 @@ func (r *intake) describe(summary statement.Summary, declared ops.StatementOptio
 	s := &r.survey
 	c := &ops.StoredStatement{
 		Run: r.id, Date: r.date, Name: declared.Name, Covers: declared.Covers, StoredAt: r.began.UnixMilli(),
-		Accounts: r.accounts, FeesIncluded: summary.FeesIncluded,
+		Accounts: r.accounts, FeesIncluded: summary.FeesIncluded, FeesExtra: summary.FeesExtra,
 		Summary: ops.StatementSummary{
 			Format: string(summary.Format), Layout: summary.Layout, Window: summary.Window, Rows: s.rows, OtherLines: summary.Skipped + r.otherRows,
-			Directed: s.signed() || s.directed > 0, Places: []string{}, Balances: []ops.StatementBalance{},
+			Directed: s.signed || s.directed > 0, Places: []string{}, Balances: []ops.StatementBalance{},
 		},
 	}
 	c.Summary.IgnoredCount, c.Summary.Headings = summary.IgnoredCount, summary.Headings

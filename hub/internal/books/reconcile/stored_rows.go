@@ -228,7 +228,7 @@ func (r *intake) distinctRows(g *group) []*sourced {
 	copies := make([]*sourced, len(g.lines))
 	for i, l := range g.lines {
 		if l.Run == "" {
-			l.Listed, l.Directed = 1, l.Directed || r.survey.signed()
+			l.Listed, l.Directed = 1, l.Directed || r.survey.signed
 		}
 		if l.Run == "" && l.ID == "" {
 			l.Key = g.key

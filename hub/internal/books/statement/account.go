@@ -24,8 +24,9 @@ type account struct {
 	all, settled sums
 	// subtotals has, for each column, both sums at its last total.
 	subtotals map[string][2]sums
-	// gross and net follow the running balance without and with the fee column.
-	gross, net chain
+	// fees is that of a table's layout. Without it, the opening and closing balances may or may not have the fees on top of the amounts.
+	fees    string
+	running chain
 	// rows counts the settled rows, balances those with a balance, and repeats those with the balance of the row before.
 	rows, balances, repeats int
 	lastBalance             int64
@@ -54,7 +55,7 @@ type statedBalance struct {
 type sums struct{ debits, credits, fees int64 }
 
 func newAccount(currency money.Currency) *account {
-	return &account{currency: currency, subtotals: map[string][2]sums{}, gross: chain{}, net: chain{}}
+	return &account{currency: currency, subtotals: map[string][2]sums{}, running: chain{}}
 }
 
 func (a *account) amount(minor int64) money.Amount {
@@ -97,9 +98,16 @@ func (a *account) add(r Row, balance number) error {
 	if len(a.firstBalances) < maxCandidates {
 		a.firstBalances = append(a.firstBalances, a.amount(balance.minor))
 	}
-	a.gross.link(balance.minor-r.Amount.Minor, balance.minor, r.Line)
-	a.net.link(balance.minor-r.Amount.Minor+r.Fee, balance.minor, r.Line)
+	a.running.link(balance.minor-a.change(sums{credits: r.Amount.Minor, fees: r.Fee}), balance.minor, r.Line)
 	return nil
+}
+
+// change returns what some rows add to the balance.
+func (a *account) change(s sums) int64 {
+	if a.fees == feesExtra {
+		return s.moved() - s.fees
+	}
+	return s.moved()
 }
 
 // checkTotal accepts the sum of a column from the top or from its last total, with or without signs and failed rows.
@@ -144,16 +152,16 @@ func (a *account) readStated(s *Summary) {
 		if b.label == closingLabel {
 			repeats = b.figure == a.closing || b.minor == a.closing.minor || slices.Contains(openings[1:], b.minor)
 		}
-		computed := a.opening.minor + b.above.moved()
-		if !repeats && b.minor != computed-b.above.fees {
-			s.check(b.line, "balance between two pages", a.amount(b.minor), a.amount(computed))
+		if !repeats {
+			s.check(b.line, "balance between two pages", a.amount(b.minor), a.amount(a.opening.minor+a.change(b.above)))
 		}
 	}
 }
 
 // finish checks the balances, and adds them to the summary.
 func (a *account) finish(s *Summary) {
-	moved, found := a.settled.moved(), len(s.Discrepancies)
+	moved, found, hasFees := a.change(a.settled), len(s.Discrepancies), a.settled.fees > 0
+	s.FeesIncluded, s.FeesExtra = s.FeesIncluded || hasFees && a.fees == feesIncluded, s.FeesExtra || hasFees && a.fees == feesExtra
 	a.readStated(s)
 	switch {
 	case a.balances == 0:
@@ -169,10 +177,10 @@ func (a *account) finish(s *Summary) {
 	if a.opening.line == 0 || a.closing.line == 0 {
 		return
 	}
-	if a.closing.minor != a.opening.minor+moved-a.settled.fees && len(s.Discrepancies) == found {
+	if (a.fees != "" || a.closing.minor != a.opening.minor+moved-a.settled.fees) && len(s.Discrepancies) == found {
 		s.check(a.closing.line, "closing balance", a.amount(a.closing.minor), a.amount(a.opening.minor+moved))
 	}
-	s.FeesIncluded = s.FeesIncluded || a.settled.fees > 0 && a.closing.minor == a.opening.minor+moved
+	s.FeesIncluded = s.FeesIncluded || hasFees && a.fees == "" && a.closing.minor == a.opening.minor+moved
 	s.Balances = append(s.Balances, Balance{a.name, a.amount(a.opening.minor), a.amount(a.closing.minor)})
 }
 
@@ -189,11 +197,7 @@ func (a *account) inferOtherBalance() {
 
 // followBalance checks that the running balances form one chain, and takes from its ends the balances that no line states.
 func (a *account) followBalance(s *Summary) {
-	c := a.gross
-	if len(a.net) < len(c) {
-		c = a.net
-	}
-	starts, ends := c.loose(-1), c.loose(1)
+	starts, ends := a.running.loose(-1), a.running.loose(1)
 	if len(starts) > 1 {
 		// In either order of the rows, the gap is between the inner two of the loose ends.
 		start, end := starts[1], ends[0]
@@ -206,7 +210,6 @@ func (a *account) followBalance(s *Summary) {
 	if len(starts) == 0 { // the rows add up to nothing
 		if a.opening.line == 0 || a.closing.line == 0 {
 			s.Unmoved = append(s.Unmoved, Unmoved{a.name, slices.Insert(a.firstBalances, 0, a.amount(a.lastBalance))})
-			s.FeesIncluded = s.FeesIncluded || a.settled.fees > 0 && len(a.gross) == 0
 		}
 		return
 	}

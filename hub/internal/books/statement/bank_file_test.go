@@ -76,9 +76,9 @@ func TestAnUnknownLayoutIsShown(t *testing.T) {
 	if got := fmt.Sprint(p.Headings, p.Rows); got != "[Beleg Soll Haben] [[a 1,50 ]]" || p.Problem == "" {
 		t.Errorf("the preview is %+v", p)
 	}
-	long := "id,amount,currency\n" + strings.Repeat("A1,1,USD\n", 30) + "Summary,,\n"
+	long := "id,amount,currency\n" + strings.Repeat("A1,1,USD\n", 70) + "Summary,,\n"
 	table := Inspect([]byte(long), Options{}).Table
-	if got := fmt.Sprint(len(table.Rows), table.Rows[15], table.Positions); got != "16 {32 [Summary  ]} map[amount:2 currency:3 id:1]" {
+	if got := fmt.Sprint(len(table.Rows), table.Rows[50], table.Positions); got != "51 {72 [Summary  ]} map[amount:2 currency:3 id:1]" {
 		t.Errorf("a readable table has the cells %s", got)
 	}
 }

@@ -1,7 +1,7 @@
 package statement
 
 import (
-	"fmt"
+	"errors"
 	"regexp"
 	"slices"
 	"strconv"
@@ -40,20 +40,22 @@ func parseDate(date string, layouts []string) time.Time {
 	return time.Time{}
 }
 
-// Day returns the row's date in the form 2026-05-31, or "" if it has none that can be read. A row that was stored without the order of
-// its file gets the reading that is nearer to the day of its statement.
+// Day returns the row's date in the form 2026-05-31, or "" if it has none. A row that was stored without the order of its file gets the
+// reading that is nearer to the day of its statement.
 func (r *Row) Day(statementDay time.Time) string {
-	if r.Date == "" {
-		return ""
+	if r.day != "" || r.Date == "" {
+		return r.day
 	}
-	order := r.order
-	if order == "" {
-		dates := dateSurvey{day: statementDay}
-		dates.add(r.Date, r.Line)
-		order, _ = dates.order("") // one date has no conflict
-	}
-	day := parseDate(r.Date, slices.Concat(plainLayouts, orderedLayouts[order]))
-	if serial := serialDate.FindStringSubmatch(r.Date); serial != nil {
+	dates := dateSurvey{day: statementDay}
+	dates.add(r.Date, r.Line)
+	order, _ := dates.order("") // one date has no conflict
+	return usualDay(r.Date, order)
+}
+
+// usualDay reads a date that needs no format, or returns "".
+func usualDay(date string, order DateOrder) string {
+	day := parseDate(date, slices.Concat(plainLayouts, orderedLayouts[order]))
+	if serial := serialDate.FindStringSubmatch(date); serial != nil {
 		days, _ := strconv.Atoi(serial[1]) // it has matched digits
 		day = time.Date(1899, 12, 30+days, 0, 0, 0, 0, time.UTC)
 	}
@@ -63,64 +65,36 @@ func (r *Row) Day(statementDay time.Time) string {
 	return day.Format(time.DateOnly)
 }
 
-// dateSurvey finds the one order of a file's dates.
-type dateSurvey struct {
-	day time.Time // that of the statement
-	// last is the date of the row before, which most rows repeat.
-	last string
-	// onlyDayFirst and onlyMonthFirst cite the first date that has no other reading.
-	onlyDayFirst, onlyMonthFirst string
-	// dayFirst and monthFirst add up the distances of each reading from the statement's day, in days.
-	dayFirst, monthFirst int64
-	// ambiguous reports that a date has two readings, and anchored that a reading is within a day of the statement's.
-	ambiguous, anchored bool
+var dateFields = strings.NewReplacer("YYYY", `(?P<year>\d{4})`, "YY", `(?P<year>\d\d)`, "MMM", `(?P<month>\pL{3})\pL*`,
+	"MM", `(?P<month>\d\d?)`, "DD", `(?P<day>\d\d?)`, `\*`, `.*?`)
+
+// compileDateFormat turns a format such as DDMMMYYYY into a pattern for a cell, which may end with a time. It returns nil for no format.
+func compileDateFormat(format string) (*regexp.Regexp, error) {
+	if format == "" {
+		return nil, nil
+	}
+	if !strings.Contains(format, "DD") || !strings.Contains(format, "MM") || len(format) > maxReferenceBytes {
+		return nil, errors.New("the format of dates has DD, MM or MMM, and optionally YY or YYYY, as in DD.MM.YYYY; * is any text")
+	}
+	return regexp.Compile(`^` + dateFields.Replace(regexp.QuoteMeta(format)) + `($|[T ,]+\d\d?[:.]\d\d)`)
 }
 
-func (s *dateSurvey) add(date string, line int) {
-	if date == s.last {
-		return
+// dayOf reads a date as the layout states, or returns "". One without a year is within the half year around the statement's day.
+func (t *table) dayOf(date string) string {
+	if t.dateFormat == nil {
+		return usualDay(date, t.DateOrder)
 	}
-	s.last = date
-	dayFirst, monthFirst := parseDate(date, orderedLayouts[DayFirst]), parseDate(date, orderedLayouts[MonthFirst])
-	switch {
-	case dayFirst.Equal(monthFirst):
-	case monthFirst.IsZero() && s.onlyDayFirst == "":
-		s.onlyDayFirst = fmt.Sprintf("%.40q in line %d", date, line)
-	case dayFirst.IsZero() && s.onlyMonthFirst == "":
-		s.onlyMonthFirst = fmt.Sprintf("%.40q in line %d", date, line)
-	case !dayFirst.IsZero() && !monthFirst.IsZero():
-		one, other := s.distance(dayFirst), s.distance(monthFirst)
-		s.dayFirst, s.monthFirst = s.dayFirst+one, s.monthFirst+other
-		s.ambiguous, s.anchored = true, s.anchored || min(one, other) <= 1
+	m := t.dateFormat.FindStringSubmatch(date)
+	if m == nil {
+		return ""
 	}
-}
-
-// distance counts a later day as a year at least, because a statement looks back.
-func (s *dateSurvey) distance(day time.Time) int64 {
-	ahead := int64(day.Sub(s.day).Round(24*time.Hour) / (24 * time.Hour))
-	if ahead >= 2 {
-		return max(ahead, 365)
+	dayAndMonth := m[t.dateFormat.SubexpIndex("day")] + "-" + m[t.dateFormat.SubexpIndex("month")] + "-"
+	if year := t.dateFormat.SubexpIndex("year"); year > 0 {
+		return usualDay(dayAndMonth+m[year], DayFirst)
 	}
-	return abs(ahead)
-}
-
-// order returns the declared order, or else the one that fits all dates, or else the one that puts them nearer to the statement's day.
-func (s *dateSurvey) order(declared DateOrder) (DateOrder, error) {
-	switch {
-	case s.onlyDayFirst != "" && s.onlyMonthFirst != "":
-		return "", fmt.Errorf("the date %s begins with the day, and %s with the month: export the file again, without a spreadsheet",
-			s.onlyDayFirst, s.onlyMonthFirst)
-	case declared == DayFirst && s.onlyMonthFirst != "", declared == MonthFirst && s.onlyDayFirst != "":
-		return "", fmt.Errorf("the date %s does not have the order %s: check --date-order", s.onlyDayFirst+s.onlyMonthFirst, declared)
-	case declared != "":
-		return declared, nil
-	case s.onlyMonthFirst != "", s.onlyDayFirst == "" && s.monthFirst < s.dayFirst:
-		return MonthFirst, nil
+	latest := t.options.Day.AddDate(0, 6, 0)
+	if day := usualDay(dayAndMonth+latest.Format("2006"), DayFirst); day != "" && day <= latest.Format(time.DateOnly) {
+		return day
 	}
-	return DayFirst, nil
-}
-
-// isGuess reports whether neither the dates nor the statement's day show the order.
-func (s *dateSurvey) isGuess() bool {
-	return s.ambiguous && !s.anchored && s.onlyDayFirst+s.onlyMonthFirst == ""
+	return usualDay(dayAndMonth+latest.AddDate(-1, 0, 0).Format("2006"), DayFirst)
 }

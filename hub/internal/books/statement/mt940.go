@@ -23,6 +23,11 @@ var (
 	// German banks divide a description into subfields, and continue its purpose in the next one even inside a reference.
 	mt940Subfield     = regexp.MustCompile(`\?\d\d|[A-Z]{4}\+`)
 	mt940Continuation = regexp.MustCompile(`\?(2[1-9]|6[0-3])`)
+	// Other banks begin a subfield with another character.
+	mt940AnySubfield     = regexp.MustCompile(`[?~^<>]\d\d|[A-Z]{4}\+`)
+	mt940AnyContinuation = regexp.MustCompile(`[~^<>](2[1-9]|6[0-3])`)
+	// mt942Tag matches the fields that only an interim report has.
+	mt942Tag = regexp.MustCompile(`(?m)^:(34F|90[CD]):`)
 	// mt940Tagged finds the references that a description declares, in the Dutch and in the German style. Each ends at the next tag.
 	mt940Tagged = []*regexp.Regexp{
 		regexp.MustCompile(`/(?:EREF|KREF|PREF|IREF)/(.+?)(?:/+(?:` + mt940Words + `)/|/*$)`),
@@ -60,6 +65,9 @@ func readMT940(content []byte, budget *filelimit.Budget, visit func(Row) error) 
 	content, _ = xmltext.FromUTF16(content)
 	text := strings.NewReplacer("\r\n", "\n", "\r", "\n", "\ufeff", "", "{4::", "{4:\n:").Replace(strings.ToValidUTF8(string(content), "?"))
 	pages := strings.Count(text, ":60F:") + strings.Count(text, ":60M:")
+	if pages == 0 && mt942Tag.MatchString(text) {
+		return Summary{Format: MT940}, errors.New("the file is an MT942 interim report, whose entries are not final: send the day's MT940")
+	}
 	if err := cmp.Or(budget.AddLines(text), budget.AddRecords(strings.Count(text, ":61:")+pages*filelimit.PageRecords)); err != nil {
 		return Summary{Format: MT940}, err
 	}
@@ -221,5 +229,11 @@ func (f mt940Field) describe(entry *Row) {
 		text := mt940Continuation.ReplaceAllString(strings.Join(f.lines, separator), "")
 		entry.addText(mt940Subfield.ReplaceAllString(text, " "))
 	}
+	// A subfield may also begin a new word. Those references come last, because a stored row is found by its first.
+	text, joined := entry.Text, strings.Join(f.lines, "")
+	for _, fields := range []string{joined, mt940AnyContinuation.ReplaceAllString(joined, "")} {
+		entry.addText(mt940AnySubfield.ReplaceAllString(fields, " "))
+	}
+	entry.Text = text
 	entry.suggest(kindOf(MT940, entry.Text, entry.Amount))
 }

@@ -101,7 +101,7 @@ func TestAFileHasOneOrderOfDayAndMonth(t *testing.T) {
 		{"05/04/2026 04/05/2026 04/20/2026", "", "2026-05-04 2026-04-05 2026-04-20 []"},
 		{"05/04/2026 05/03/2026", "", "2026-05-04 2026-05-03 []"},
 		{"05/04/2026", DayFirst, "2026-04-05 [no row is dated within 7 days"},
-		{"01/02/2026", "", "2026-02-01 [the dates do not show"},
+		{"01/02/2026", "", "the dates do not show whether the day or the month comes first: state --date-order"},
 		{"20/04/2026 04/21/2026", "", `"20/04/2026" in line 2 begins with the day, and "04/21/2026" in line 3 with the month`},
 		{"20/04/2026", MonthFirst, "does not have the order mdy"},
 	} {

@@ -1,24 +1,34 @@
 package statement
 
 import (
-	"errors"
 	"slices"
 
 	"github.com/payhub/payhub/internal/platform/sheet"
 )
 
-// previewRows is how many rows a Preview has.
-const previewRows = 5
+// A Preview has the first and the last rows of a file. A summary below a table may have several.
+const firstRows, lastRows = 40, 10
 
-// Preview is the beginning of a table whose columns a user must name.
+// keep adds an item to the first and the last ones of a sequence.
+func keep[T any](items []T, item T) []T {
+	if len(items) == firstRows+lastRows {
+		items = slices.Delete(items, firstRows, firstRows+1)
+	}
+	return append(items, item)
+}
+
+// Preview shows how a file is read.
 type Preview struct {
-	// Problem is why the file cannot be read as it is; empty if its first row can.
-	Problem  string     `json:"problem,omitempty"`
+	// Problem is why the file cannot be read as it is.
+	Problem string `json:"problem,omitempty"`
+	// Layout is the name of the saved layout that fits it.
+	Layout string `json:"layout,omitempty"`
+	// Headings and Rows begin a table of which no row can be read.
 	Headings []string   `json:"headings"`
 	Rows     [][]string `json:"rows"`
 	// Columns has the headings that are recognised, by the names of their columns.
 	Columns map[string]string `json:"columns,omitempty"`
-	// Read has the first rows of a file that can be read.
+	// Read has the rows that can be read.
 	Read []PreviewRow `json:"read,omitempty"`
 	// Table is set for any table, so that a user can point at its header, its columns and its end.
 	Table *PreviewTable `json:"table,omitempty"`
@@ -28,6 +38,7 @@ type Preview struct {
 type PreviewRow struct {
 	Line       int      `json:"line"`
 	Date       string   `json:"date,omitempty"`
+	Day        string   `json:"day,omitempty"`
 	References []string `json:"references,omitempty"`
 	Amount     string   `json:"amount"`
 	Currency   string   `json:"currency"`
@@ -48,39 +59,38 @@ type PreviewCells struct {
 	Cells []string `json:"cells"`
 }
 
-// Inspect reads the first rows of a file, and the cells of a table.
+// Inspect reads a file, and the cells of a table.
 func Inspect(content []byte, options Options) Preview {
 	p := Preview{Headings: []string{}, Rows: [][]string{}}
 	summary, err := Read(content, options, func(r Row) error {
-		p.Read = append(p.Read, PreviewRow{r.Line, r.Date, r.References, r.Amount.Decimal(), string(r.Amount.Currency), r.Status})
-		if len(p.Read) == previewRows {
-			return errors.New("the preview is complete")
-		}
+		p.Read = keep(p.Read, PreviewRow{r.Line, r.Date, r.Day(options.Day), r.References, r.Amount.Decimal(), string(r.Amount.Currency), r.Status})
 		return nil
 	})
-	isReadable := err == nil || len(p.Read) > 0
-	if !isReadable {
+	if err != nil {
 		p.Problem = err.Error()
 	}
 	if summary.Format == Camt || summary.Format == MT940 {
 		return p
 	}
 	layout := options.Layout
-	if i := slices.IndexFunc(options.Saved, func(l Layout) bool { return l.Name == summary.Layout }); i >= 0 {
-		layout = options.Saved[i]
+	if found, err := findHeader(content, options); err == nil {
+		layout = found.Layout
+		if found.isSaved {
+			p.Layout = found.Name
+		}
 	}
 	v := readCells(content, layout)
 	if v == nil {
 		return p
 	}
-	p.Table = &PreviewTable{Rows: slices.Concat(v.top, v.first, v.last), HeaderLine: v.header.Line, Positions: map[string]int{}}
+	p.Table = &PreviewTable{Rows: slices.Concat(v.top, v.rows), HeaderLine: v.header.Line, Positions: map[string]int{}}
 	columns := map[string]string{}
 	for name, i := range layout.locate(v.header.Cells).at {
 		columns[name], p.Table.Positions[name] = v.header.Cells[i], i+1
 	}
-	if !isReadable {
+	if err != nil && len(p.Read) == 0 {
 		p.Headings, p.Columns = v.header.Cells, columns
-		for _, row := range v.first {
+		for _, row := range v.rows[:min(len(v.rows), 5)] {
 			p.Rows = append(p.Rows, row.Cells)
 		}
 	}
@@ -95,9 +105,10 @@ func readCells(content []byte, layout Layout) *previewer {
 			return len(filled) >= count && !slices.ContainsFunc(filled, plainNumber.MatchString)
 		}
 	}
-	for _, isHeader := range []func([]string) bool{layout.isHeader, hasWords(3), hasWords(2)} {
+	isWide := func(cells []string) bool { return len(cells) > 2 } // It may be the first row of a table without a header.
+	for _, isHeader := range []func([]string) bool{layout.isHeader, hasWords(3), hasWords(2), isWide} {
 		v := &previewer{isHeader: isHeader}
-		if _ = sheet.Read(content, v); v.header.Cells != nil { // The preview's problem has the cause of an error.
+		if _ = layout.dialect().Read(content, v); v.header.Cells != nil { // The preview's problem has the cause of an error.
 			return v
 		}
 	}
@@ -106,9 +117,9 @@ func readCells(content []byte, layout Layout) *previewer {
 
 // previewer implements sheet.Visitor. top ends with the header.
 type previewer struct {
-	isHeader         func([]string) bool
-	header           PreviewCells
-	top, first, last []PreviewCells
+	isHeader  func([]string) bool
+	header    PreviewCells
+	top, rows []PreviewCells
 }
 
 func cellsOf(row sheet.Row) PreviewCells { return PreviewCells{row.Line, slices.Clone(row.Cells)} }
@@ -116,7 +127,7 @@ func cellsOf(row sheet.Row) PreviewCells { return PreviewCells{row.Line, slices.
 func (v *previewer) IsHeader(cells []string) bool { return v.isHeader(cells) }
 
 func (v *previewer) Header(_ sheet.Format, header sheet.Row, above []sheet.Row) bool {
-	for _, row := range above[max(len(above)-previewRows, 0):] {
+	for _, row := range above[max(len(above)-lastRows, 0):] {
 		v.top = append(v.top, cellsOf(row))
 	}
 	v.header = cellsOf(header)
@@ -125,12 +136,7 @@ func (v *previewer) Header(_ sheet.Format, header sheet.Row, above []sheet.Row) 
 }
 
 func (v *previewer) Row(row sheet.Row) bool {
-	const lastRows = 10 // A summary below the table may have several.
-	if len(v.first) < previewRows {
-		v.first = append(v.first, cellsOf(row))
-	} else {
-		v.last = append(v.last[max(len(v.last)+1-lastRows, 0):], cellsOf(row))
-	}
+	v.rows = keep(v.rows, cellsOf(row))
 	return true
 }
 

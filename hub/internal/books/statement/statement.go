@@ -1,6 +1,9 @@
 // Package statement reads the statements of schemes, providers and banks: tables in CSV or xlsx, ISO 20022 camt.052, camt.053 and
 // camt.054, SWIFT MT940, and zip archives of the last two kinds. [Read] detects the format from the content.
 //
+// A table is read in two steps. The proposer (propose*.go) completes the caller's [Layout] from usual words and from the whole file, and
+// fails where two readings remain. The reader (table*.go) then follows only that plan.
+//
 // No line is dropped. Each is passed on as a [Row], is a total, balance, heading or note, or stops the reading with an error that
 // names it. Totals and balances are checked against the rows.
 package statement
@@ -76,8 +79,10 @@ type Batch struct {
 
 // origin is known only while a row's file is read.
 type origin struct {
-	// order is that of its file's dates.
-	order DateOrder
+	// day is the date in a table, as its layout reads it.
+	day string
+	// isReread reports that it has a date or a text that a plainer layout does not read.
+	isReread bool
 	// quoted are the references that only its description has.
 	quoted []string
 }
@@ -145,7 +150,10 @@ type Summary struct {
 	// Unmoved are the accounts whose running balances end where they begin, so that they give no [Balance] by themselves.
 	Unmoved []Unmoved
 	// FeesIncluded reports that the amounts are known to be all that the rows have moved, whatever their fees.
-	FeesIncluded bool
+	// FeesExtra reports that each row has moved its fee on top of its amount.
+	FeesIncluded, FeesExtra bool
+	// Signed reports that the sign of each amount is its direction, even in a row that is not Directed.
+	Signed bool
 	// OldestFirst reports that running balances show the oldest row to come first.
 	OldestFirst bool
 	// Discrepancies are the totals and balances that do not agree with the rows.
@@ -204,6 +212,8 @@ type Options struct {
 	UsualCurrency string
 	// Day is that of the statement. It decides the order of day and month, if neither the layout nor the dates do.
 	Day time.Time
+	// Closings are the balances at which earlier statements have closed. They may show whether amounts include fees.
+	Closings []money.Amount
 }
 
 // Read visits the rows of a statement. It returns the first error of visit unchanged.
@@ -231,7 +241,10 @@ func Read(content []byte, options Options, visit func(Row) error) (Summary, erro
 	case mt940Start.MatchString(head):
 		summary, err = readMT940(content, budget, forward)
 	default:
-		summary, err = readTable(content, options, forward)
+		var p *plan
+		if p, err = propose(content, options); err == nil {
+			summary, err = newTable(p, options, forward).read(content)
+		}
 	}
 	if err == nil {
 		summary.Skipped += zeroes
@@ -344,16 +357,31 @@ func (r *Row) writtenNames() []string {
 
 // addText sets the description, and adds the words in it that may be references. Bare numbers are left out: they may be phone numbers.
 func (r *Row) addText(text string) {
-	const maxWords = 1_000
+	const mostWords = 1_000
 	r.Text = text
 	known := len(r.References)
-	for _, word := range slices.Concat(referenceLike.FindAllString(text, maxWords), wholeWord.FindAllString(text, maxWords)) {
+	for _, word := range slices.Concat(referenceLike.FindAllString(text, mostWords), wholeWord.FindAllString(text, mostWords)) {
 		if strings.ContainsFunc(word, unicode.IsDigit) && strings.ContainsFunc(word, unicode.IsLetter) {
 			r.addReferences(word)
 		}
 	}
 	r.quoted = append(r.quoted, r.References[known:]...)
 }
+
+// addLine adds a further line to the description. Its references come last, so that a row keeps the first one that it had without it.
+func (r *Row) addLine(text string) {
+	const maxLength = 4 << 10
+	if first := r.Text; text != "" {
+		r.addText(text)
+		r.Text, r.isReread = first, true
+		if len(first) < maxLength {
+			r.Text += "\n" + text
+		}
+	}
+}
+
+// IsReread reports whether an earlier reading of its file may have lacked its day, or the further lines of its description.
+func (r *Row) IsReread() bool { return r.isReread }
 
 // fold reduces text to its letters and digits in lower case.
 func fold(text string) string {

@@ -64,7 +64,8 @@ var samples = map[string]string{
 	"camt053.xml": id + "|" + short + "|B1 -10.00 EUR; p2|B2 20.00 EUR; p3|B2 30.50 EUR; B3 -1.25 EUR charge; p4|B4 5.00 EUR reversal; " +
 		"from 100.00 to 144.25 EUR",
 	"camt054.xml": "p1 -10.50 EUR fee 50; p2 7.00 EUR pending",
-	"mt940.sta":   "B1|" + id + " -10.00 EUR; p2|B2 1250.50 EUR; -1.25 EUR charge; p4 5.00 EUR reversal; from 100.00 to 1344.25 EUR",
+	"mt940.sta": "B1|" + id + "|" + id[:22] + "|" + id[22:] + " -10.00 EUR; " +
+		"p2|B2 1250.50 EUR; -1.25 EUR charge; p4 5.00 EUR reversal; from 100.00 to 1344.25 EUR",
 }
 
 func TestProvidersFilesAreReadWithoutOptions(t *testing.T) {
@@ -112,18 +113,18 @@ func TestTablesAreReadAsPeopleSaveThem(t *testing.T) {
 		"Reference,Amount (EUR),Type\na,1,Debit\n":                           "a -1.00 EUR",
 		plain + "a,1,USD\nSubtotal,1,\nb,2,USD\nSubtotal,2,\nGrand total,3,": "a 1.00 USD undirected; b 2.00 USD undirected",
 		plain + "a,1,USD\nTotal for the day,5001,USD\n":                      "a 1.00 USD undirected; line 3: total 5001.00, not 1.00",
-		bank + "d,school fees,,5000,,,USD\n":                                 "-5000.00 USD",
-		bank + "d,Total Energies,r1,5,,,USD\n":                               "r1 -5.00 USD",
-		bank + "d,x,a,1,,9,USD\nd,x,b,2,,9,USD\n": "a -1.00 USD; b -2.00 USD; " +
+		bank + "26/12/2026,school fees,,5000,,,USD\n":                        "-5000.00 USD",
+		bank + "26/12/2026,Total Energies,r1,5,,,USD\n":                      "r1 -5.00 USD",
+		bank + "26/12/2026,x,a,1,,9,USD\n26/12/2026,x,b,2,,9,USD\n": "a -1.00 USD; b -2.00 USD; " +
 			"the USD balance column does not change with each row, so it was not checked",
 		"id,amount,currency,x,y\n,,,EUR,heading\na,1,,,\n": "a 1.00 EUR undirected",
 		plain: "",
 
-		"Date,Details,Debit,Credit,Balance (USD)\nd,Paid INV/2026/17,1,,9\n": "INV/2026/17 -1.00 USD; from 10.00 to 9.00 USD",
+		"Date,Details,Debit,Credit,Balance (USD)\n26/12/2026,Paid INV/2026/17,1,,9\n": "INV/2026/17 -1.00 USD; from 10.00 to 9.00 USD",
 
-		bank + "d,Total Energies,,5,,,USD\n":                    "-5.00 USD",
-		bank + "d,x,a,-5,,,USD\nd,x,b,-1,,,USD\n":               "a -5.00 USD; b -1.00 USD",
-		bank + "d,x,a,5,,,USD\nd,x,a,-5,,,USD\nTotal,,,0,,,USD": "a -5.00 USD; a 5.00 USD",
+		bank + "26/12/2026,Total Energies,,5,,,USD\n":                             "-5.00 USD",
+		bank + "26/12/2026,x,a,-5,,,USD\n26/12/2026,x,b,-1,,,USD\n":               "a -5.00 USD; b -1.00 USD",
+		bank + "26/12/2026,x,a,5,,,USD\n26/12/2026,x,a,-5,,,USD\nTotal,,,0,,,USD": "a -5.00 USD; a 5.00 USD",
 	} {
 		if got := read(content, Options{}); got != want {
 			t.Errorf("%q is read as %q, want %q", content, got, want)

@@ -14,161 +14,133 @@ import (
 	"github.com/payhub/payhub/internal/platform/sheet"
 )
 
-// table implements sheet.Visitor.
-type table struct {
+// plan is a layout that leaves nothing out. It is all that the reader of a table follows.
+type plan struct {
+	Layout
 	columns
+	source   sheet.Dialect
+	header   sheet.Row
+	provider Format
+	// furtherIDs are the positions of other columns that may name the payment.
+	furtherIDs []int
+	// isSaved reports that the layout was chosen by its headings, and isDeclared that it says more than the usual headings do.
+	isSaved, isDeclared bool
+	// hiddenBalance is the heading of the usual balance column, if the layout names another.
+	hiddenBalance string
+	warnings      []string
+}
+
+// columns are the positions of a table's columns.
+type columns struct {
+	at map[string]int
+	// currency is the one that a heading such as "Amount (USD)" names.
+	currency string
+}
+
+func (c columns) has(name string) bool {
+	_, ok := c.at[name]
+	return ok
+}
+
+// table reads the rows of a plan. It implements sheet.Visitor.
+type table struct {
+	*plan
 	options Options
 	visit   func(Row) error
 	summary Summary
 	err     error
 
-	layout Layout
 	format sheet.Format
-	header sheet.Row
-	// names are the columns that the table has, sorted.
-	names []string
 	// fallback is the currency of rows that name none, and last that of the latest row.
 	fallback string
 	last     money.Currency
 	accounts map[money.Currency]*account
 	// labelled are the balances and totals outside the columns. They are read when the currency is known.
 	labelled []labelled
-	windows  map[string]bool
+	// summaryHeadings are those of a summary whose figures are in the next line.
+	summaryHeadings []string
+	windows         map[string]bool
 	// accountName is what the lines above the header call the account.
 	accountName string
-	// debitSign is the sign with which the debit column writes money out.
-	debitSign int64
-	order     DateOrder
-	// template is the layout's for references, or nil.
-	template *regexp.Regexp
+	// template and dateFormat are the layout's, or nil.
+	template, dateFormat *regexp.Regexp
+	// open is the latest row, which further lines may continue.
+	open *Row
 	ignoring
-	beside
 }
 
-func newTable(options Options, visit func(Row) error) *table {
-	return &table{options: options, visit: visit, accounts: map[money.Currency]*account{}, windows: map[string]bool{}}
+func newTable(p *plan, options Options, visit func(Row) error) *table {
+	t := &table{plan: p, options: options, visit: visit, accounts: map[money.Currency]*account{}, windows: map[string]bool{}}
+	t.summary = Summary{Format: p.provider, Layout: p.Name, Headings: p.Headings, Warnings: slices.Clone(p.warnings)}
+	return t
 }
 
-// readTable stops at the first row that it cannot read, because a skipped row would hide a break or cause one.
-func readTable(content []byte, options Options, visit func(Row) error) (Summary, error) {
-	t := newTable(options, visit)
-	if err := t.survey(content); err != nil {
-		return t.summary, err
-	}
-	problem := sheet.Read(content, t)
-	switch own := options.Layout.Columns; {
-	case problem == sheet.ErrNoHeader:
-		return t.summary, fmt.Errorf("no row has the headings of an id (%s) and an amount (%s): "+
-			"name the file's own headings, as in --column id=Ref",
-			cmp.Or(own["id"], "such as Transfer ID"), cmp.Or(own["amount"], "such as Amount, or Debit and Credit"))
-	case problem != nil:
+// read stops at the first row that it cannot read, because a skipped row would hide a break or cause one.
+func (t *table) read(content []byte) (Summary, error) {
+	if problem := t.source.Read(content, t); problem != nil {
 		return t.summary, problem
-	case t.err != nil:
-		return t.summary, t.err
+	}
+	if err := cmp.Or(t.flush(), t.err); err != nil {
+		return t.summary, err
 	}
 	if len(t.windows) == 1 {
 		t.summary.Window = cmp.Or(t.summary.Window, slices.Collect(maps.Keys(t.windows))[0])
 	}
-	t.summary.Window = cmp.Or(options.Window, t.summary.Window)
+	t.summary.Window, t.summary.Signed = cmp.Or(t.options.Window, t.summary.Window), t.Signs == negativeOut && t.has("amount")
 	err := t.finish()
 	return t.summary, err
 }
 
-// layoutFor returns the caller's layout, or else the saved one that names most of a header's cells. One for that very header names all.
-func (t *table) layoutFor(cells []string) Layout {
-	best := t.options.Layout
-	if len(best.Columns) > 0 {
-		return best
-	}
-	best.Headings = nil
-	for _, saved := range t.options.Saved {
-		if len(saved.Columns)+len(saved.Headings) > len(best.Columns)+len(best.Headings) && saved.fits(cells) {
-			best = saved
-		}
-	}
-	return best
-}
-
-// IsHeader implements sheet.Visitor.
-func (t *table) IsHeader(cells []string) bool { return t.layoutFor(cells).isHeader(cells) }
+// IsHeader implements sheet.Visitor. The plan has the line of the header.
+func (*table) IsHeader([]string) bool { return false }
 
 // Header implements sheet.Visitor.
-func (t *table) Header(format sheet.Format, header sheet.Row, above []sheet.Row) bool {
-	t.layout = t.layoutFor(header.Cells).with(t.options.Layout)
-	if t.template, t.err = compileTemplate(t.layout.Reference); t.err != nil {
-		return false
+func (t *table) Header(format sheet.Format, _ sheet.Row, above []sheet.Row) bool {
+	t.format, t.fallback = format, cmp.Or(t.Currency, t.currency)
+	if t.DecimalMark != "" {
+		t.format.DecimalMark = t.DecimalMark[0]
 	}
-	if t.layout.needsSameHeader() {
-		t.summary.Headings = slices.Clone(header.Cells)
-	}
-	t.format, t.header, t.columns = format, header, t.layout.locate(header.Cells)
-	t.summary.Format, t.summary.Layout = formatOf(header.Cells), t.layout.Name
-	t.fallback = cmp.Or(t.options.Layout.Currency, t.layout.Currency, t.currency)
 	for _, row := range above {
 		t.readLabels(row)
 		t.accountName = strings.TrimSpace(t.accountName + " " + accountIn(row))
 	}
-	if t.summary.Format == MPESA {
+	if t.provider == MPESA {
 		t.fallback = cmp.Or(t.fallback, "KES")
-	}
-	if t.has("id") && t.has("description") && t.at["id"] == t.at["description"] {
-		t.layout.Columns = maps.Clone(t.layout.Columns)
-		delete(t.layout.Columns, "id")
-		delete(t.at, "id")
-		if t.template != nil && !t.has("reference") {
-			t.at["reference"] = t.at["description"]
-		}
 	}
 	if usual := t.options.UsualCurrency; !t.has("currency") && t.fallback == "" && usual != "" {
 		t.fallback = usual
 		t.summary.warn("the file names no currency, so it was read as %s like the day's payments", usual)
 	}
-	t.err = t.checkHeader()
-	t.names = slices.Sorted(maps.Keys(t.at))
+	var dateErr error
+	t.template, t.err = compileTemplate(t.Reference)
+	t.dateFormat, dateErr = compileDateFormat(t.DateFormat)
+	switch wanted := t.options.Window; {
+	case !t.has("currency") && t.fallback == "":
+		t.err = errors.New("it has no currency column: name its heading (--column currency=…), or the currency of all rows (--currency)")
+	case wanted != "" && !t.has("window") && t.summary.Window != "" && t.summary.Window != wanted:
+		t.err = fmt.Errorf("it is the report of settlement window %.40q, not of %.40q", t.summary.Window, wanted)
+	}
+	t.err = cmp.Or(t.err, dateErr)
 	return t.err == nil
 }
 
-// statusHeading matches the headings that may say whether a row has settled.
-var statusHeading = regexp.MustCompile(`(status|state|result|outcome)$`)
-
-func (t *table) checkHeader() error {
-	cells, line := t.header.Cells, t.header.Line
-	for _, name := range slices.Sorted(maps.Keys(headings)) {
-		i, found := t.at[name]
-		_, isByPosition := t.layout.positionOf(name, cells)
-		switch {
-		case !found && t.layout.Columns[name] != "":
-			return fmt.Errorf("line %d has no heading %q", line, t.layout.Columns[name])
-		case found && !isByPosition && slices.ContainsFunc(cells[i+1:], func(cell string) bool { return fold(cell) == fold(cells[i]) }):
-			return fmt.Errorf("line %d has the heading %q twice: name one by its position, as in --column %s=#%d", line, cells[i], name, i+1)
-		}
-	}
-	if t.template != nil && !t.has("id") && !t.has("reference") {
-		return errors.New("the template of the reference needs a column: name it with --column reference=…")
-	}
-	if !t.has("currency") && t.fallback == "" {
-		return errors.New("it has no currency column: name its heading (--column currency=…), or the currency of all rows (--currency)")
-	}
-	if t.options.Window != "" && !t.has("window") && t.summary.Window != "" && t.summary.Window != t.options.Window {
-		return fmt.Errorf("it is the report of settlement window %.40q, not of %.40q", t.summary.Window, t.options.Window)
-	}
-	if t.has("status") {
+// flush passes the latest row on.
+func (t *table) flush() error {
+	r := t.open
+	if t.open = nil; r == nil {
 		return nil
 	}
-	// Without its status a failed row would count as settled, so any heading that may be the status is read as that.
-	for i, cell := range cells {
-		if !statusHeading.MatchString(fold(cell)) {
-			continue
-		}
-		if t.has("status") {
-			return fmt.Errorf("line %d: both %q and %q may be the status: name one with --column status=…", line, cells[t.at["status"]], cell)
-		}
-		t.at["status"] = i
-	}
-	if !t.has("status") && fold(t.cell(t.header, "id")) == "hubtxnid" {
-		return fmt.Errorf("line %d has no heading status, and Mojaloop's reconciliation report lists failed transfers too", line)
-	}
-	return nil
+	return t.visit(*r)
+}
+
+// continues reports whether a row has a description and nothing else of a movement.
+func (t *table) continues(row sheet.Row) bool {
+	return t.cell(row, "description") != "" && !t.hasPartOfMovement(row)
+}
+
+func (t *table) hasPartOfMovement(row sheet.Row) bool {
+	stated := func(name string) bool { return t.cell(row, name) != "" }
+	return slices.ContainsFunc([]string{"id", "date", "amount", "debit", "credit", "fee", "balance"}, stated)
 }
 
 // Row implements sheet.Visitor.
@@ -186,6 +158,14 @@ func (t *table) readRow(row sheet.Row) error {
 	if t.hasSwallowedRow(row) {
 		return errors.New(`a cell in quotes contains what looks like further rows: write each " that belongs to a text twice`)
 	}
+	if l, _ := t.labelOf(row); t.Continued && t.open != nil && t.continues(row) && l == noLabel && !t.isIgnored(row) {
+		t.open.addLine(strings.Join(filledCells(row), " "))
+		t.summary.Skipped++
+		return nil
+	}
+	if err := t.flush(); err != nil {
+		return err
+	}
 	if t.isIgnored(row) {
 		return t.readIgnored(row)
 	}
@@ -193,8 +173,8 @@ func (t *table) readRow(row sheet.Row) error {
 		t.summary.Skipped++
 		return err
 	}
-	for _, name := range t.names {
-		if err := row.Check(t.at[name], slices.Contains(amountColumns, name)); err != nil {
+	for _, name := range columnNames {
+		if err := row.Check(t.at[name], slices.Contains(amountColumns, name)); err != nil && t.has(name) {
 			return fmt.Errorf("the %s %w", name, err)
 		}
 	}
@@ -214,7 +194,6 @@ func (t *table) readRow(row sheet.Row) error {
 	if err := t.count(row, r); err != nil {
 		return err
 	}
-	t.watchUnused(row, r)
 	window := t.cell(row, "window")
 	if t.options.Window != "" && t.has("window") && window != t.options.Window {
 		t.summary.Skipped++
@@ -223,7 +202,8 @@ func (t *table) readRow(row sheet.Row) error {
 	if r.Status == Settled && len(t.windows) < 2 {
 		t.windows[window] = true
 	}
-	return t.visit(r)
+	t.open = &r
+	return nil
 }
 
 // hasSwallowedRow reports whether a cell of several lines has a line with as many cells as a row. Two stray quotes make such a cell.
@@ -239,7 +219,7 @@ func (t *table) hasSwallowedRow(row sheet.Row) bool {
 
 // Elsewhere implements sheet.Visitor. Rows that continue on another worksheet would be missing from the statement.
 func (t *table) Elsewhere(worksheet string, _ bool, row sheet.Row) bool {
-	if t.err != nil {
+	if t.err != nil || t.Sheet != "" {
 		return false
 	}
 	if label, _ := t.labelOf(row); label != noLabel {
@@ -250,7 +230,8 @@ func (t *table) Elsewhere(worksheet string, _ bool, row sheet.Row) bool {
 	hasAmount := slices.ContainsFunc(filled, plainNumber.MatchString)
 	hasReference := slices.ContainsFunc(filled, func(cell string) bool { return referenceLike.FindString(cell) == cell })
 	if err == nil || hasAmount && hasReference && len(filled) > 2 {
-		t.err = fmt.Errorf("worksheet %.40q, line %d looks like a row of the statement: move all rows to one worksheet", worksheet, row.Line)
+		t.err = fmt.Errorf("worksheet %.40q, line %d looks like a row of the statement: move all rows to one worksheet, or name it with --sheet",
+			worksheet, row.Line)
 	}
 	return t.err == nil
 }
@@ -281,7 +262,7 @@ func (t *table) currencyOf(row sheet.Row) (money.Currency, error) {
 }
 
 func (t *table) parse(row sheet.Row) (r Row, err error) {
-	r = Row{Line: row.Line, Date: t.date(row), origin: origin{order: t.order}}
+	r = Row{Line: row.Line, Date: t.date(row)}
 	r.Sender, r.Receiver = t.cell(row, "sender"), t.cell(row, "receiver")
 	beyond := row.Cells[min(len(row.Cells), len(t.header.Cells)):]
 	if t.format.Separator != 0 && strings.Join(beyond, "") != "" {
@@ -292,11 +273,14 @@ func (t *table) parse(row sheet.Row) (r Row, err error) {
 		return r, err
 	}
 	description, kind := t.cell(row, "description"), t.cell(row, "type")
-	if id+description+kind+t.cell(row, "reference") == "" {
-		return r, errors.New("the id is empty, and the line is not a total, a balance or a note of several words")
+	if id+description+kind+t.cell(row, "reference")+r.Date == "" {
+		return r, errors.New("the id is empty" + markIt)
 	}
 	if r.Status, err = t.status(row); err != nil {
 		return r, err
+	}
+	if r.day, r.isReread = t.dayOf(r.Date), t.dateFormat != nil; r.day == "" && r.Date != "" && r.Status == Settled {
+		return r, fmt.Errorf("the date %.40q cannot be read: state its form, as in --date-format DDMMMYYYY%s", r.Date, markIt)
 	}
 	if r.Amount.Currency, err = t.currencyOf(row); err != nil {
 		return r, err
@@ -304,9 +288,9 @@ func (t *table) parse(row sheet.Row) (r Row, err error) {
 	if err := t.readAmounts(row, &r); err != nil {
 		return r, err
 	}
-	r.Account, r.Receipt, r.Kind = t.accountName, firstReference(id), cmp.Or(r.Kind, kindOf(t.summary.Format, kind, r.Amount))
-	r.suggest(kindOf(t.summary.Format, description, r.Amount))
-	if t.summary.Format != Table { // these providers write the description of their own movements themselves
+	r.Account, r.Receipt, r.Kind = t.accountName, firstReference(id), cmp.Or(r.Kind, kindOf(t.provider, kind, r.Amount))
+	r.suggest(kindOf(t.provider, description, r.Amount))
+	if t.provider != Table { // these providers write the description of their own movements themselves
 		r.Kind, r.EntryID, r.Described = cmp.Or(r.Kind, r.Hint), r.Receipt, false
 	}
 	r.Linked = firstReference(t.cell(row, "linked"))
@@ -319,8 +303,8 @@ func (t *table) parse(row sheet.Row) (r Row, err error) {
 		r.Described = r.Described && linked == ""
 	}
 	r.addReferences(schemeid.FromULID(id)) // a scheme that uses ISO 20022 knows our payments by their ULIDs
-	for i, heading := range t.header.Cells[:min(len(row.Cells), len(t.header.Cells))] {
-		if row.Cells[i] != id && row.Cells[i] != "" && slices.Contains(furtherReferences, fold(heading)) {
+	for _, i := range t.furtherIDs {
+		if i < len(row.Cells) && row.Cells[i] != id {
 			r.addReferences(row.Cells[i])
 		}
 	}
@@ -328,14 +312,15 @@ func (t *table) parse(row sheet.Row) (r Row, err error) {
 		return r, err
 	}
 	r.Text = description
-	if t.summary.Format == Table { // providers have a column for the reference, and quote the payer in the text
+	if t.provider == Table { // providers have a column for the reference, and quote the payer in the text
 		r.addText(description)
 	}
+	r.addLine(t.cell(row, "memo"))
 	return r, nil
 }
 
-// furtherReferences are the headings of columns that may name the payment too. A bare ID beside another id is often a row number.
-var furtherReferences = headings["id"][:len(headings["id"])-1]
+// markIt ends the errors about a row that may be no movement.
+const markIt = "; if the row is no movement, mark it with --opening, --closing, --total or --ignore"
 
 func (t *table) identifier(row sheet.Row, name string) (string, error) {
 	if t.cell(row, name) == "" {
@@ -355,11 +340,11 @@ func (t *table) status(row sheet.Row) (Status, error) {
 	if !t.has("status") {
 		return Settled, nil
 	}
-	word := fold(t.cell(row, "status"))
-	for status, words := range statusWords {
-		if slices.Contains(words, word) {
-			return status, nil
-		}
+	word := t.cell(row, "status")
+	status, isKnown := statusNames[meaningOf(t.Statuses, word)]
+	if !isKnown {
+		return "", fmt.Errorf("the status %.40q is unknown: state its meaning, as in --status '%.40s=settled' (or pending, failed, reversed)",
+			word, word)
 	}
-	return "", fmt.Errorf("the status %.40q is unknown: use a word such as completed, failed, pending or reversed", t.cell(row, "status"))
+	return status, nil
 }

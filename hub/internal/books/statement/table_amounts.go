@@ -37,14 +37,16 @@ func (t *table) readAmounts(row sheet.Row, r *Row) error {
 		case n.marked && (name == "debit" && n.minor > 0 || name == "credit" && n.minor < 0):
 			r.Amount.Minor, r.Directed = n.minor, true
 			t.summary.warn("line %d: the %s %.40q has the mark of the other column, and was read by its mark", row.Line, name, t.cell(row, name))
-		case name == "debit" && !n.marked && n.minor*t.debitSign < 0: // a debit that is taken back
+		case name == "debit" && !n.marked && t.Signs != noSigns && (n.minor < 0) == (t.Signs == positiveOut): // a debit that is taken back
 			r.Amount.Minor, r.Directed, r.TakenBack = abs(n.minor), true, true
 		case name == "debit":
 			r.Amount.Minor, r.Directed = -abs(n.minor), true
-		case name == "credit" && t.summary.Format == Mojaloop: // what a participant receives lowers its position at the switch
+		case name == "credit" && t.provider == Mojaloop: // what a participant receives lowers its position at the switch
 			r.Amount.Minor, r.Directed = abs(n.minor), true
+		case name == "amount" && !n.marked && t.Signs == positiveOut:
+			r.Amount.Minor, r.Directed = -n.minor, true
 		default:
-			r.Amount.Minor, r.Directed = n.minor, name == "credit" || n.marked || t.has("balance")
+			r.Amount.Minor, r.Directed = n.minor, name == "credit" || n.marked || t.has("balance") && t.Signs != noSigns
 			r.TakenBack = name == "credit" && n.minor < 0 && !n.marked && t.has("debit")
 		}
 	}
@@ -61,15 +63,23 @@ func (t *table) readAmounts(row sheet.Row, r *Row) error {
 	return t.readDirection(row, r, marked)
 }
 
+// signIn returns the sign that the mark in a column stands for, or 0.
+func (t *table) signIn(row sheet.Row, column string) int64 {
+	if !t.has(column) {
+		return 0
+	}
+	return markSigns[meaningOf(t.Directions, t.cell(row, column))]
+}
+
 // readDirection applies the direction column. marked reports that the amount has a mark of its own.
 func (t *table) readDirection(row sheet.Row, r *Row, marked bool) error {
-	sign := t.layout.signOf(t.cell(row, "direction"))
+	sign := t.signIn(row, "direction")
 	if t.has("amount") && t.has("direction") && sign == 0 {
 		return fmt.Errorf("the direction %.40q is unknown: name the bank's marks, as in --direction S=out --direction H=in",
 			t.cell(row, "direction"))
 	}
 	if sign == 0 { // some banks put the direction into the type column
-		sign = t.layout.signOf(t.cell(row, "type"))
+		sign = t.signIn(row, "type")
 	}
 	disagrees := sign*r.Amount.Minor < 0
 	if !t.has("amount") {
@@ -110,6 +120,9 @@ func (t *table) numberAt(row sheet.Row, i int, currency money.Currency) (number,
 	if text == "" {
 		return number{}, nil
 	}
+	if text[0] == '.' || text[0] == ',' {
+		text = "0" + text
+	}
 	bare := sheet.Row{Cells: []string{text}}
 	if row.Shown != nil {
 		shown, _, _ := t.unsigned(row.Shown[i], currency)
@@ -117,6 +130,9 @@ func (t *table) numberAt(row sheet.Row, i int, currency money.Currency) (number,
 	}
 	scale, _ := currency.Scale()
 	decimal, err := bare.Decimal(0, t.format, scale)
+	if err != nil && t.DecimalMark == "" && row.Shown == nil {
+		return number{}, errors.New("is ambiguous, because its mark may separate thousands or decimals: state --decimal-mark")
+	}
 	if err != nil {
 		return number{}, err
 	}
@@ -136,32 +152,25 @@ func (t *table) numberAt(row sheet.Row, i int, currency money.Currency) (number,
 var signs = []struct {
 	before, after string
 	sign          int64
-	marked        bool
-}{
-	{"(", ")", -1, false},
-	{"-", "", -1, false},
-	{"", "-", -1, false},
-	{"+", "", 1, false},
-	{"", "DR", -1, true},
-	{"", "Dr", -1, true},
-	{"", "CR", 1, true},
-	{"", "Cr", 1, true},
-}
+}{{"(", ")", -1}, {"-", "", -1}, {"", "-", -1}, {"+", "", 1}, {"", "+", 1}}
 
-// unsigned strips the currency and the sign from an amount: -1.50, 1.50-, (1.50), 1.50 DR, $1.50, USD 1.50.
+// unsigned strips the currency and the sign from an amount: -1.50, 1.50-, (1.50), 1.50 DR, $1.50, USD 1.50, 1.50 zł.
 func (t *table) unsigned(text string, currency money.Currency) (digits string, sign int64, marked bool) {
 	trim := func(text string) string {
 		return strings.TrimFunc(text, func(r rune) bool { return unicode.IsSpace(r) || unicode.Is(unicode.Sc, r) })
 	}
 	text = trim(strings.Replace(strings.ReplaceAll(text, "−", "-"), string(currency), "", 1))
-	if digits := strings.TrimRightFunc(text, unicode.IsLetter); len(t.layout.Directions) > 0 {
-		if sign := t.layout.signOf(text[len(digits):]); sign != 0 {
+	if digits := strings.TrimRightFunc(text, unicode.IsLetter); digits != text {
+		if sign := markSigns[meaningOf(t.Directions, text[len(digits):])]; sign != 0 {
 			return trim(digits), sign, true
 		}
 	}
+	if strings.ContainsFunc(text, unicode.IsLetter) {
+		text = trim(strings.Replace(text, strings.TrimRight(sheet.Symbol(currency), "$"), "", 1))
+	}
 	for _, s := range signs {
 		if rest, ok := strings.CutPrefix(text, s.before); ok && strings.HasSuffix(rest, s.after) {
-			return trim(strings.TrimSuffix(rest, s.after)), s.sign, s.marked
+			return trim(strings.TrimSuffix(rest, s.after)), s.sign, false
 		}
 	}
 	return text, 1, false

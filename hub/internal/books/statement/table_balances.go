@@ -2,8 +2,6 @@ package statement
 
 import (
 	"cmp"
-	"maps"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -11,73 +9,13 @@ import (
 	"github.com/payhub/payhub/internal/platform/sheet"
 )
 
-// beside is what a table shows outside the columns that are read.
-type beside struct {
-	// summaryHeadings are those of a summary whose figures are in the next line.
-	summaryHeadings []string
-	// unused follows each unused column through the first rows, which watched counts. lastMoved is the size of the last one.
-	unused    map[int]*unusedColumn
-	watched   int
-	lastMoved int64
-}
-
-type unusedColumn struct {
-	last number
-	// steps counts the rows with which it has changed by their amount.
-	steps int
-}
-
-const maxWatchedRows = 50
-
-var balanceHeading = regexp.MustCompile(`balance|bal$|saldo|solde|kontostand`)
-
-// watchUnused looks for a running balance under an unknown heading. The newest row may come first or last.
-func (t *table) watchUnused(row sheet.Row, r Row) {
-	if t.has("balance") || t.watched == maxWatchedRows || r.Status != Settled {
-		return
-	}
-	if t.unused == nil {
-		t.unused = map[int]*unusedColumn{}
-		for i := range t.header.Cells {
-			t.unused[i] = &unusedColumn{}
-		}
-		for _, i := range t.at {
-			delete(t.unused, i)
-		}
-	}
-	moved := abs(r.Amount.Minor)
-	for i, column := range t.unused {
-		var now number
-		if i < len(row.Cells) {
-			now, _ = t.numberAt(row, i, r.Amount.Currency) // A text states no number.
-		}
-		step := abs(now.minor - column.last.minor)
-		isCopyOfAmount := abs(now.minor) == moved
-		if now.stated && column.last.stated && !isCopyOfAmount && (step == moved || step == t.lastMoved) {
-			column.steps++
-		}
-		column.last = now
-	}
-	t.watched, t.lastMoved = t.watched+1, moved
-}
-
-func (t *table) warnOfUnusedBalance() {
-	for _, i := range slices.Sorted(maps.Keys(t.unused)) {
-		column, heading := t.unused[i], t.header.Cells[i]
-		followsRows := column.steps > 0 && 2*column.steps >= t.watched-1
-		if followsRows || column.last.stated && balanceHeading.MatchString(fold(heading)) {
-			t.summary.warn("the column %.40q looks like a balance, and was not checked: name it with --column balance=…", heading)
-		}
-	}
-}
-
 // readSummary reads a line with the headings of both balances, and the line of figures below it.
 func (t *table) readSummary(row sheet.Row) (is bool) {
 	headings := t.summaryHeadings
 	t.summaryHeadings = nil
 	if headings == nil {
 		has := func(l label) bool {
-			return slices.ContainsFunc(row.Cells, func(cell string) bool { return labelIn(cell) == l })
+			return slices.ContainsFunc(row.Cells, func(cell string) bool { return t.labelIn(cell) == l })
 		}
 		hasDigit := slices.ContainsFunc(row.Cells, func(cell string) bool { return strings.ContainsFunc(cell, unicode.IsDigit) })
 		if !hasDigit && has(openingLabel) && has(closingLabel) {
@@ -86,7 +24,7 @@ func (t *table) readSummary(row sheet.Row) (is bool) {
 		return t.summaryHeadings != nil
 	}
 	for i, heading := range headings[:min(len(headings), len(row.Cells))] {
-		switch l, column := labelIn(heading), columnOfTotal(heading); {
+		switch l, column := t.labelIn(heading), columnOfTotal(heading); {
 		case l == openingLabel, l == closingLabel:
 			t.postpone(l, "", row, i)
 		case column != "":

@@ -10,9 +10,8 @@ import (
 	"github.com/payhub/payhub/internal/platform/sheet"
 )
 
-// Bounds on what a layout ignores, and on the list of it.
+// Bounds on the list of ignored rows.
 const (
-	maxMarks       = 20
 	maxListedRows  = 100
 	maxListedBytes = 120
 )
@@ -30,39 +29,29 @@ type ignoring struct {
 	doubtful int
 }
 
-func (l Layout) validateMarks() error {
-	isBlank := func(mark string) bool { return strings.TrimSpace(mark) == "" }
-	if slices.ContainsFunc(l.Ignore, isBlank) || l.End != "" && isBlank(l.End) {
-		return errors.New("the text that marks an ignored row or the end of the table is empty")
-	}
-	isLong := func(mark string) bool { return len(mark) > maxReferenceBytes }
-	if len(l.Ignore) > maxMarks || slices.ContainsFunc(l.Ignore, isLong) || isLong(l.End) {
-		return fmt.Errorf("a layout marks rows with at most %d texts of %d bytes", maxMarks, maxReferenceBytes)
-	}
-	return nil
-}
-
-// isDeclared reports whether the table is read with a layout, and not by its headings alone.
-func (t *table) isDeclared() bool { return len(t.layout.Columns) > 0 || t.summary.Headings != nil }
-
-// isIgnored must see each row once, in order.
+// isIgnored must see the rows in order.
 func (t *table) isIgnored(row sheet.Row) bool {
 	has := func(mark string) bool {
 		mark = strings.ToLower(strings.TrimSpace(mark))
 		return slices.ContainsFunc(row.Cells, func(cell string) bool { return strings.HasPrefix(strings.ToLower(cell), mark) })
 	}
-	t.hasEnded = t.hasEnded || t.layout.End != "" && has(t.layout.End)
-	return t.hasEnded || slices.ContainsFunc(t.layout.Ignore, has)
+	t.hasEnded = t.hasEnded || t.End != "" && has(t.End)
+	return t.hasEnded || slices.ContainsFunc(t.Ignore, has)
 }
 
-// readIgnored lists a row. The balances that it states are still checked, and it must not be a movement.
-func (t *table) readIgnored(row sheet.Row) error {
-	t.summary.Skipped++
+// list adds a row to those that the report shows as ignored.
+func (t *table) list(row sheet.Row) {
 	t.summary.IgnoredCount++
 	if len(t.summary.Ignored) < maxListedRows {
 		text := strings.Join(filledCells(row), " | ")
 		t.summary.Ignored = append(t.summary.Ignored, IgnoredRow{row.Line, strings.ToValidUTF8(text[:min(len(text), maxListedBytes)], "")})
 	}
+}
+
+// readIgnored lists a row. The balances that it states are still checked, and it must not be a movement.
+func (t *table) readIgnored(row sheet.Row) error {
+	t.summary.Skipped++
+	t.list(row)
 	if t.readSummary(row) {
 		return nil
 	}
@@ -73,7 +62,8 @@ func (t *table) readIgnored(row sheet.Row) error {
 		return t.readFigure(row, l, at)
 	}
 	if l != totalLabel && t.isMovement(row) {
-		return errors.New("it has an amount with a date, an id or a balance, so the layout cannot ignore it: check --ignore and --end")
+		return errors.New("it has an amount with a date, an id or a balance, so the layout cannot ignore it: check --ignore and --end, " +
+			"or mark it with --opening, --closing or --total")
 	}
 	if slices.ContainsFunc(amountColumns, t.hasFigure(row)) || slices.ContainsFunc(row.Cells, amountInText.MatchString) {
 		t.doubtful = cmp.Or(t.doubtful, row.Line)
@@ -90,10 +80,7 @@ func (t *table) hasFigure(row sheet.Row) func(column string) bool {
 }
 
 // hasDate leaves out the small numbers that a spreadsheet would show as dates of the last century.
-func (t *table) hasDate(row sheet.Row) bool {
-	dated := Row{Date: t.date(row), origin: origin{order: t.order}}
-	return dated.Day(t.options.Day) > "2000"
-}
+func (t *table) hasDate(row sheet.Row) bool { return t.dayOf(t.date(row)) > "2000" }
 
 // isMovement reports whether a row has the form of one, even if it cannot be read. A total has both a debit and a credit.
 func (t *table) isMovement(row sheet.Row) bool {
@@ -107,7 +94,7 @@ func (t *table) isMovement(row sheet.Row) bool {
 // Its amount may be in a column that the layout does not read.
 func (t *table) watchBalance(row sheet.Row) {
 	currency, err := t.currencyOf(row)
-	if err != nil || !t.isDeclared() {
+	if err != nil || !t.isDeclared {
 		return
 	}
 	if balance, err := t.number(row, "balance", currency); err == nil && balance.minor != 0 {
@@ -124,9 +111,8 @@ func (t *table) checkNothingIsHidden() error {
 	if t.doubtful > 0 {
 		return fmt.Errorf("line %d is ignored and has an amount, and no balances show that the other rows are complete", t.doubtful)
 	}
-	usual, hasUsual := Layout{}.locate(t.header.Cells).at["balance"]
-	if hasUsual && t.has("balance") && t.at["balance"] != usual && t.last != "" {
-		return fmt.Errorf("the layout's balance column cannot be checked, and hides the column %.40q", t.header.Cells[usual])
+	if t.hiddenBalance != "" && t.last != "" {
+		return fmt.Errorf("the layout's balance column cannot be checked, and hides the column %.40q", t.hiddenBalance)
 	}
 	return nil
 }

@@ -24,35 +24,30 @@ const (
 	closingLabel
 )
 
-var labels = []struct {
-	label   label
-	pattern *regexp.Regexp
-}{
-	{openingLabel, regexp.MustCompile(
-		`(?i)^((opening|previous|starting|beginning) bal(ance|\.)?|(balance )?(b/f|b/fwd|brought forward))($|[ :])`)},
-	{closingLabel, regexp.MustCompile(
-		`(?i)^((closing|ending|final) bal(ance|\.)?|(balance )?(c/f|c/fwd|carried forward))($|[ :])`)},
-	{totalLabel, regexp.MustCompile(`(?i)^((sub|grand|page|daily)[ -]?)?(totals?|sum)($|[ :])`)},
-}
-
-func labelIn(cell string) label {
-	for _, l := range labels {
-		if l.pattern.MatchString(cell) {
-			return l.label
+// cutLabel returns the label that a cell begins with, and the rest of that cell.
+func (t *table) cutLabel(cell string) (label, string) {
+	cell = strings.ToLower(cell)
+	for l, marks := range [][]string{totalLabel: t.Totals, openingLabel: t.Opening, closingLabel: t.Closing} {
+		for _, mark := range marks {
+			if rest, ok := strings.CutPrefix(cell, mark); ok && (rest == "" || rest[0] == ' ' || rest[0] == ':' || mark[len(mark)-1] == ':') {
+				return label(l), rest
+			}
 		}
 	}
-	return noLabel
+	return noLabel, cell
+}
+
+func (t *table) labelIn(cell string) label {
+	l, _ := t.cutLabel(cell)
+	return l
 }
 
 // labelSuffix matches what may follow a label: a date or the name of a column.
 var labelSuffix = regexp.MustCompile(`^((?i:as|at|of|on|for|the|day|period|debits?|credits?|amount|b/f|c/f)|[\d\W])*$`)
 
 // isOnlyLabel tells a label from a description that begins like one, such as "Final balance invoice 12".
-func isOnlyLabel(cell string) bool {
-	for _, l := range labels {
-		cell = l.pattern.ReplaceAllString(cell, "")
-	}
-	return labelSuffix.MatchString(cell) || isCurrency(strings.Trim(cell, " ()"))
+func isOnlyLabel(rest string) bool {
+	return labelSuffix.MatchString(rest) || isCurrency(strings.ToUpper(strings.Trim(rest, " :()")))
 }
 
 // accountLabels name the account in the lines above the header. M-PESA has several accounts under one short code.
@@ -76,15 +71,15 @@ func accountIn(row sheet.Row) string {
 // labelOf returns the label of a row and its cell. A row with an id is a movement, whatever its description says.
 func (t *table) labelOf(row sheet.Row) (label, int) {
 	if id := t.cell(row, "id"); id != "" && !plainNumber.MatchString(id) {
-		return labelIn(id), t.at["id"]
+		return t.labelIn(id), t.at["id"]
 	}
 	for i, cell := range row.Cells {
-		l := labelIn(cell)
+		l, rest := t.cutLabel(cell)
 		if l == noLabel {
 			continue
 		}
 		moves := t.cell(row, "date") != "" && t.cell(row, "amount")+t.cell(row, "debit")+t.cell(row, "credit") != ""
-		if moves && t.cell(row, "date") != cell && !isOnlyLabel(cell) {
+		if moves && t.cell(row, "date") != cell && !isOnlyLabel(rest) {
 			continue
 		}
 		// A number in the id column is the value of a label only if it directly follows that label, at the start of the line.
@@ -105,7 +100,8 @@ func (t *table) readDecoration(row sheet.Row) (is bool, err error) {
 		return true, nil
 	}
 	if t.repeatsHeader(row) {
-		if !maps.Equal(t.layout.locate(row.Cells).at, t.layout.locate(t.header.Cells).at) {
+		differs := func(name string) bool { return fold(t.cell(row, name)) != fold(t.cell(t.header, name)) }
+		if slices.ContainsFunc(columnNames, differs) {
 			return true, errors.New("it is a header with other columns than the first: send each table as a file of its own")
 		}
 		return true, nil
@@ -128,15 +124,18 @@ func (t *table) readDecoration(row sheet.Row) (is bool, err error) {
 			t.fallback = text
 			return true, nil
 		case amountInText.MatchString(text):
-			return true, errors.New("it has an amount, and is neither a row nor a total in the columns of the header")
+			return true, errors.New("it has an amount, and is neither a row nor a total in the columns of the header" + markIt)
 		}
-		return strings.Contains(text, " ") || fold(text) == "" || labelIn(text) != noLabel, nil
+		is = strings.Contains(text, " ") || fold(text) == "" || t.labelIn(text) != noLabel
+	} else if l, at := t.labelOf(row); l != noLabel {
+		return true, t.readFigure(row, l, at)
+	} else {
+		is = t.isNote(row)
 	}
-	l, at := t.labelOf(row)
-	if l == noLabel {
-		return t.isNote(row), nil
+	if is {
+		t.list(row)
 	}
-	return true, t.readFigure(row, l, at)
+	return is, nil
 }
 
 // isRule reports whether a row has only punctuation, such as a line of asterisks.
@@ -165,11 +164,9 @@ func (t *table) checkAccount(name string) error {
 	return nil
 }
 
-// isNote reports whether a row of several cells has nothing of a movement, like a heading or the second line of a description.
+// isNote reports whether a row of several cells has nothing of a movement, like a heading.
 func (t *table) isNote(row sheet.Row) bool {
-	stated := func(name string) bool { return t.cell(row, name) != "" }
-	isMovement := slices.ContainsFunc([]string{"id", "date", "amount", "debit", "credit", "fee", "balance"}, stated)
-	if isMovement || slices.ContainsFunc(row.Cells, amountInText.MatchString) {
+	if t.hasPartOfMovement(row) || slices.ContainsFunc(row.Cells, amountInText.MatchString) {
 		return false
 	}
 	if i := slices.IndexFunc(row.Cells, isCurrency); i >= 0 {
@@ -209,7 +206,7 @@ func (t *table) readFigure(row sheet.Row, l label, at int) error {
 			t.checkTotal(a, row, name, n.minor)
 			continue
 		}
-		isDebit := name == "debit" || name == "amount" && t.layout.signOf(t.cell(row, "direction")) < 0
+		isDebit := name == "debit" || name == "amount" && t.signIn(row, "direction") < 0
 		if isDebit && !n.marked {
 			n.minor = -abs(n.minor)
 		}
@@ -277,7 +274,7 @@ func (t *table) readLabels(row sheet.Row) {
 		}
 		next += i + 1
 		value, name := row.Cells[next], fold(cell)
-		switch l := labelIn(cell); {
+		switch l := t.labelIn(cell); {
 		case slices.Contains(headings["currency"], name) && isCurrency(value):
 			t.fallback = cmp.Or(t.fallback, value)
 		case slices.Contains(headings["window"], name), name == "settlementid":
@@ -293,6 +290,7 @@ func (t *table) readLabels(row sheet.Row) {
 func (t *table) account(currency money.Currency) *account {
 	if t.accounts[currency] == nil {
 		t.accounts[currency] = newAccount(currency)
+		t.accounts[currency].fees = t.Fees
 	}
 	return t.accounts[currency]
 }
@@ -304,7 +302,7 @@ func (t *table) count(row sheet.Row, r Row) error {
 		return err
 	}
 	a := t.account(r.Amount.Currency)
-	if (t.has("status") || t.isDeclared()) && balance.stated {
+	if (t.has("status") || t.isDeclared) && balance.stated {
 		a.failed.add(r, balance.minor)
 	}
 	return a.add(r, balance)
@@ -335,6 +333,5 @@ func (t *table) finish() error {
 		t.accounts[currency].finish(&t.summary)
 		t.accounts[currency].checkFailedRows(&t.summary)
 	}
-	t.warnOfUnusedBalance()
 	return t.checkNothingIsHidden()
 }

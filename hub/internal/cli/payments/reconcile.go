@@ -11,6 +11,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"reflect"
 	"strconv"
 	"strings"
 	"time"
@@ -36,6 +37,7 @@ type reconcileFlags struct {
 	statement ops.StatementOptions
 	file      string
 	columns   []string
+	statuses  []string
 	csv       string
 	bom       bool
 	dryRun    bool
@@ -56,7 +58,7 @@ func ReconcileCommand(a *kit.App) *cobra.Command {
 		Args: kit.NoArguments,
 		Long: "Compares a tenant's payments of a day with the books of its account system and, optionally, with the statement of a scheme or provider. " +
 			"New breaks stay open (payhub break list). The exit code is 0 without breaks, 4 with breaks, " +
-			"and 1 if the comparison failed or the statement is held for an approval (payhub statement accept).",
+			"and 1 if the comparison failed or the statement is held for an approval (payhub statement accept)." + layoutHelp,
 		Example: `  payhub reconcile --tenant greenbank --date 2026-05-31
   payhub reconcile --tenant greenbank --date 2026-05-31 --statement camt053.xml --csv report.csv
   payhub reconcile --tenant greenbank --date 2026-05-31 --statement acme.xlsx --column id="Our ref" --save-layout acme`,
@@ -66,15 +68,8 @@ func ReconcileCommand(a *kit.App) *cobra.Command {
 	flags.StringVar(&f.request.Tenant, "tenant", "", "the tenant")
 	flags.StringVar(&f.request.Date, "date", "", "the day, such as 2026-05-31, in the tenant's time zone")
 	flags.StringVar(&f.file, "statement", "", "the statement of a scheme, provider or bank: CSV, xlsx, camt, MT940, or a zip of the last two")
-	flags.StringArrayVar(&f.columns, "column", nil,
-		"NAME=HEADING: the statement's heading, or a position such as #9, for a column such as id, amount or status; may be repeated")
-	flags.StringVar(&f.statement.Reference, "reference", "", "the part of the id or reference column that names a payment: IMPS-{ref}-*")
-	flags.StringArrayVar(&f.statement.Ignore, "ignore", nil, "a row with a cell that begins with this text is no movement; may be repeated")
-	flags.StringVar(&f.statement.End, "end", "", "the first row with a cell that begins with this text is below the table")
-	flags.BoolVar(&f.preview, "preview", false, "show the statement's first rows as they are read, and then make a dry run")
-	flags.StringVar(&f.statement.Currency, "currency", "", "currency of statement rows that name none")
-	flags.StringToStringVar(&f.statement.Directions, "direction", nil, "MARK=in or MARK=out: what a direction mark means; may be repeated")
-	flags.StringVar(&f.statement.DateOrder, "date-order", "", "dmy or mdy: how the statement writes a date such as 01/02/2026")
+	f.addLayoutFlags(c)
+	flags.BoolVar(&f.preview, "preview", false, "show the statement's first and last rows as they are read, and then make a dry run")
 	flags.BoolVar(&f.statement.KnownAccountsOnly, "known-accounts-only", false, "fail if the statement would add an account to its rail")
 	flags.BoolVar(&f.statement.NewAccount, "new-account", false, "let the statement add an account to its rail")
 	flags.StringSliceVar(&f.statement.Covers, "covers", nil, "the payments that must be on the statement: incoming or outgoing, external; all by default")
@@ -82,8 +77,6 @@ func ReconcileCommand(a *kit.App) *cobra.Command {
 	flags.StringVar(&f.statement.Account, "account", "", "the rail's account that the statement is about; selects one of a file's several")
 	flags.BoolVar(&f.statement.Replace, "replace", false, "the statement corrects the day's earlier ones of its account, which are withdrawn")
 	flags.StringVar(&f.statement.Window, "window", "", "read only the rows of this settlement window")
-	flags.StringVar(&f.statement.SaveAs, "save-layout", "",
-		"save the flags that describe the table, and --covers and --rail, under a name, for later files like this one")
 	flags.BoolVar(&f.bom, "bom", false, "begin the CSV file with a byte order mark, which Excel needs to read accents")
 	flags.StringVar(&f.csv, "csv", "", "write the full report to this CSV file")
 	flags.BoolVar(&f.dryRun, "dry-run", false, "store nothing but the report")
@@ -93,13 +86,17 @@ func ReconcileCommand(a *kit.App) *cobra.Command {
 }
 
 // readStatement adds the statement file to the request.
-func (f *reconcileFlags) readStatement() error {
+func (f *reconcileFlags) readStatement() (err error) {
+	if f.statement.Columns, err = pairsOf("--column", `id="Receipt No."`, f.columns); err != nil {
+		return err
+	}
+	if f.statement.Statuses, err = pairsOf("--status", "Gebucht=settled", f.statuses); err != nil {
+		return err
+	}
 	if f.file == "" {
-		o := f.statement
-		hasList := len(f.columns)+len(o.Covers)+len(o.Directions)+len(o.Ignore) > 0
-		if hasList || f.preview || o.Currency+o.DateOrder+o.Window+o.SaveAs+o.Reference+o.End != "" {
-			const what = "--column, --reference, --ignore, --end, --preview, --currency, --direction, --date-order, --covers, --window " +
-				"and --save-layout describe a statement"
+		layout := f.statement.AsLayout()
+		if layout.Rail = ""; f.preview || f.statement.Window+f.statement.Layout != "" || !reflect.ValueOf(layout).IsZero() {
+			const what = "--preview, --covers, --window and the flags of a layout describe a statement"
 			return kit.Usage("reconcile", what, "name its file with --statement")
 		}
 		if f.statement.Rail == "" && (f.statement.Account != "" || f.statement.Replace) {
@@ -111,14 +108,7 @@ func (f *reconcileFlags) readStatement() error {
 		}
 		return nil
 	}
-	f.statement.Name, f.statement.Columns = filepath.Base(f.file), map[string]string{}
-	for _, column := range f.columns {
-		name, heading, ok := strings.Cut(column, "=")
-		if !ok {
-			return kit.Usage("--column", fmt.Sprintf("%q is not NAME=HEADING", column), `write for example --column id="Receipt No."`)
-		}
-		f.statement.Columns[name] = heading
-	}
+	f.statement.Name = filepath.Base(f.file)
 	file, err := os.Open(f.file)
 	if err != nil {
 		return kit.Failed("--statement", err.Error(), "")
@@ -297,6 +287,9 @@ func printStatement(w io.Writer, r *ops.ReconciliationResult) {
 	s := r.Statement
 	fmt.Fprintf(w, "statement (%s): %d rows, %d matched, %d of payments in flight, %d in breaks\n",
 		strings.Join(append([]string{s.Format}, s.Places...), ", "), s.Rows, s.Matched, s.Carried, s.Reported)
+	if s.Layout != "" {
+		fmt.Fprintf(w, "  layout: %s\n", s.Layout)
+	}
 	if s.Repeated > 0 {
 		fmt.Fprintf(w, "  rows that were on an earlier statement, and count once: %d\n", s.Repeated)
 	}

@@ -12,11 +12,11 @@ import (
 	"github.com/payhub/payhub/hub/internal/operators/backoffice"
 )
 
-// printPreview shows the first rows of a statement as they are read, or else its columns with their positions. It writes to standard
+// printPreview shows the first and last rows of a statement as they are read, or else its columns with their positions. It writes to standard
 // error, so that the output stays one JSON document.
 func printPreview(ctx context.Context, a *kit.App, request backoffice.ReconciliationRequest) error {
 	var preview statement.Preview
-	body := map[string]any{"tenantId": request.Tenant, "statement": request.Statement}
+	body := map[string]any{"tenantId": request.Tenant, "date": request.Date, "statement": request.Statement}
 	call := kit.HTTPCall{Method: http.MethodPost, Path: "/api/v1/statements/preview", Body: body}
 	if err := a.CallHTTP(ctx, "reconcile", call, &preview); err != nil {
 		return err
@@ -25,7 +25,7 @@ func printPreview(ctx context.Context, a *kit.App, request backoffice.Reconcilia
 	heading := []string{"LINE", "DATE", "AMOUNT", "STATUS", "REFERENCES"}
 	for _, r := range preview.Read {
 		amount := r.Amount + " " + r.Currency
-		rows = append(rows, []string{strconv.Itoa(r.Line), r.Date, amount, string(r.Status), strings.Join(r.References, " ")})
+		rows = append(rows, []string{strconv.Itoa(r.Line), r.Day, amount, string(r.Status), strings.Join(r.References, " ")})
 	}
 	for i, text := range preview.Headings {
 		var cells []string

@@ -12,7 +12,7 @@ import (
 // StatementCommand builds `payhub statement`.
 func StatementCommand(a *kit.App) *cobra.Command {
 	return kit.Group("statement", "list, accept and withdraw the statements of reconciliations", "  payhub statement list --date 2026-05-31",
-		statementListCommand(a),
+		statementListCommand(a), layoutCommand(a),
 		statementActionCommand(a, "withdraw", "take the statement of a run out of the reconciliation", "--reason 'the file of another account'"),
 		statementActionCommand(a, "accept", "request the approval of a held statement", "--reason 'downloaded from the portal'"),
 	)
@@ -30,6 +30,9 @@ func statementListCommand(a *kit.App) *cobra.Command {
 			row := []string{r.ID, string(r.State), r.Tenant, r.Date, r.By, "", ""}
 			if r.Held != nil { // Its run has only checked the file, and has not failed at that.
 				row[1] = "-"
+			}
+			if r.DryRun { // It has not reconciled the day.
+				row[1] = "dry run"
 			}
 			if r.Statement != nil {
 				row[5], row[6] = r.Statement.Name, statementState(r)

@@ -209,6 +209,8 @@ func TestEveryEndpointAsksTheGate(t *testing.T) {
 		"POST /api/v1/transfers":                 backoffice.Read, // asks for the states of many
 		"POST /api/v1/transactionRequests":       backoffice.Read,
 
+		"POST /api/v1/statement-layouts/{tenant}/delete": backoffice.Repair,
+
 		"POST /api/v1/breaks/assign":                   backoffice.Repair,
 		"POST /api/v1/statements/preview":              backoffice.Repair,
 		"POST /api/v1/breaks/book":                     backoffice.Money,

@@ -789,23 +789,57 @@ paths:
             application/json:
               schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/DayItem"}}, next: {type: string}}}
         default: {$ref: "#/components/responses/Problem"}
-  /api/v1/statements/preview:
+  /api/v1/statement-layouts/{tenant}:
+    get:
+      operationId: listStatementLayouts
+      tags: [lists]
+      summary: "A tenant's saved layouts, each with its name in saveAs"
+      parameters:
+        - {name: tenant, in: path, required: true, schema: {type: string}}
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json:
+              schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Statement"}}, next: {type: string}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/statement-layouts/{tenant}/delete:
     post:
-      operationId: previewStatement
+      operationId: deleteStatementLayout
       tags: [actions]
-      summary: "The first rows of a file as they are read, or their cells if its columns must be named"
+      summary: "Delete a saved layout"
+      parameters:
+        - {name: tenant, in: path, required: true, schema: {type: string}}
       requestBody:
         required: true
         content:
           application/json:
-            schema: {type: object, required: [tenantId, statement], additionalProperties: false, properties: {tenantId: {type: string}, statement: {$ref: "#/components/schemas/Statement"}}}
+            schema: {type: object, required: [name], additionalProperties: false, properties: {name: {type: string}}}
+            example: {name: acme}
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json:
+              schema: {type: object, required: [name], properties: {name: {type: string}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/statements/preview:
+    post:
+      operationId: previewStatement
+      tags: [actions]
+      summary: "The first 40 and the last 10 rows of a file as they are read, and their cells"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {type: object, required: [tenantId, statement], additionalProperties: false, properties: {tenantId: {type: string}, date: {type: string}, statement: {$ref: "#/components/schemas/Statement"}}}
             example: {tenantId: greenbank, statement: {content: QmVsZWc7U29sbAo=}}
       responses:
         "200":
           description: OK
           content:
             application/json:
-              schema: {type: object, required: [headings, rows], properties: {problem: {type: string}, table: {$ref: "#/components/schemas/StatementTable"}, read: {type: array, items: {type: object, required: [line, amount, currency], properties: {line: {type: integer}, date: {type: string}, references: {type: array, items: {type: string}}, amount: {type: string}, currency: {type: string}, status: {type: string}}}}, columns: {type: object, additionalProperties: {type: string}}, headings: {type: array, items: {type: string}}, rows: {type: array, items: {type: array, items: {type: string}}}}}
+              schema: {type: object, required: [headings, rows], properties: {problem: {type: string}, layout: {type: string, description: "the saved layout that fits"}, table: {$ref: "#/components/schemas/StatementTable"}, read: {type: array, items: {type: object, required: [line, amount, currency], properties: {line: {type: integer}, date: {type: string}, day: {type: string}, references: {type: array, items: {type: string}}, amount: {type: string}, currency: {type: string}, status: {type: string}}}}, columns: {type: object, additionalProperties: {type: string}}, headings: {type: array, items: {type: string}}, rows: {type: array, items: {type: array, items: {type: string}}}}}
         default: {$ref: "#/components/responses/Problem"}
   /api/v1/breaks/compensate:
     post:
@@ -4574,7 +4608,7 @@ components:
       properties:
         content: {type: string, writeOnly: true, description: "the CSV, xlsx, camt or MT940 file in base64, at most 32 MiB before encoding; without it, the statement is read from the rail"}
         name: {type: string}
-        columns: {type: object, additionalProperties: {type: string}, description: "the file's headings, or positions such as #9, for columns such as id, amount and status"}
+        columns: {type: object, additionalProperties: {type: string}, description: "the file's headings, positions such as #9, or - for none, for columns such as id, amount and status"}
         reference: {type: string, description: "a template such as IMPS-{ref}-* for the cells of the column reference, or else of id"}
         ignore: {type: array, items: {type: string}, description: "a row with a cell that begins with one of these texts is no movement"}
         end: {type: string, description: "the first row with a cell that begins with this text is below the table"}
@@ -4586,9 +4620,25 @@ components:
         replace: {type: boolean, description: "withdraws the day's earlier statements of the account"}
         directions: {type: object, additionalProperties: {type: string, enum: [in, out]}, description: "what the file's direction marks mean"}
         dateOrder: {type: string, enum: [dmy, mdy]}
+        layout: {type: string, description: "a saved layout, which the other options change"}
+        encoding: {type: string, description: "that of a CSV file, such as windows-1250"}
+        separator: {type: string, description: "one character, or tab"}
+        sheet: {type: string, description: "the worksheet that has the table"}
+        headerLine: {type: integer, description: "the line of the header; with noHeader, the last line above the rows"}
+        noHeader: {type: boolean}
+        dateFormat: {type: string, description: "such as DDMMMYYYY"}
+        decimalMark: {type: string, enum: [".", ","]}
+        signs: {type: string, enum: [negative-out, positive-out, none], description: "the sign of money out in the amount or debit column"}
+        fees: {type: string, enum: [included, extra], description: "whether an amount includes its row's fee"}
+        statuses: {type: object, additionalProperties: {type: string, enum: [settled, pending, failed, reversed]}, description: "what the file's words for statuses mean"}
+        opening: {type: array, items: {type: string}, description: "the labels of opening balances"}
+        closing: {type: array, items: {type: string}, description: "the labels of closing balances"}
+        totals: {type: array, items: {type: string}, description: "the labels of totals"}
+        continued: {type: boolean, description: "a row with only a description continues the one above"}
+        headings: {type: array, items: {type: string}, description: "of a saved layout that fits no other header"}
         newAccount: {type: boolean, description: "lets a file add an account to its rail where uploads need an approval"}
         knownAccountsOnly: {type: boolean, description: "holds a file that would add an account to its rail"}
-        saveAs: {type: string, description: "saves columns, reference, ignore, end, currency, directions, dateOrder, covers and rail under this name, for later files with these headings"}
+        saveAs: {type: string, description: "saves the layout, with covers and rail, under this name, for later files with these headings"}
     Reconciliation:
       type: object
       required: [id, tenantId, date, timeZone, by, dryRun, state, createdAt]

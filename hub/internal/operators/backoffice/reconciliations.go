@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/csv"
+	"encoding/json"
 	"errors"
 	"io"
 	"net/http"
@@ -100,6 +101,9 @@ func noteRun(ctx context.Context, run ops.Reconciliation, content []byte) {
 		if s.Reference != "" || s.End != "" || len(s.Ignore) > 0 {
 			auth.NoteEffect(ctx, "statement is read with reference=%q end=%q ignore=%q", s.Reference, s.End, s.Ignore)
 		}
+		if notation, _ := json.Marshal(s.TableNotation); string(notation) != "{}" { // It has only strings, numbers and booleans.
+			auth.NoteEffect(ctx, "statement is read with %s", notation)
+		}
 	default:
 		auth.NoteEffect(ctx, "statement is read from the rail %q", s.Rail)
 	}
@@ -115,6 +119,7 @@ func (a *reconciliationAPI) previewStatement(r *request) (any, error) {
 	}
 	var body struct {
 		Tenant    string        `json:"tenantId"`
+		Date      string        `json:"date"`
 		Statement StatementFile `json:"statement"`
 	}
 	if err := r.readUpTo(MaxStatement/3*4+maxBody, &body); err != nil {
@@ -123,7 +128,7 @@ func (a *reconciliationAPI) previewStatement(r *request) (any, error) {
 	if err := action.CheckTenant(r.Context(), body.Tenant); err != nil {
 		return nil, err
 	}
-	preview, err := a.reconciler.Inspect(r.Context(), body.Tenant, body.Statement.StatementOptions, body.Statement.Content)
+	preview, err := a.reconciler.Inspect(r.Context(), body.Tenant, body.Date, body.Statement.StatementOptions, body.Statement.Content)
 	if errors.As(err, new(reconcile.InvalidError)) {
 		return nil, wrong("%v", err)
 	}

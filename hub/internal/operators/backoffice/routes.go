@@ -128,6 +128,8 @@ func storeAndEngineRoutes(s subjects) []route {
 		{"GET /api/v1/api-keys/{tenant}/{key}/leftovers", s.admin.listLeftovers},
 		{"POST /api/v1/reconciliations", s.reconciliations.startReconciliation},
 		{"POST /api/v1/statements/preview", s.reconciliations.previewStatement},
+		{"GET /api/v1/statement-layouts/{tenant}", s.reconciliations.listLayouts},
+		{"POST /api/v1/statement-layouts/{tenant}/delete", s.reconciliations.deleteLayout},
 	}
 }
 
