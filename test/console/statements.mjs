@@ -127,6 +127,43 @@ export function statements() {
     await done();
   });
 
+  test('a layout is corrected after a failed run, and is saved, changed and deleted', async () => {
+    const { page, done } = await enter('amina');
+    const date = daysAgo(6), content = `Date;Reference;Debit;Status\n${date};K-71;4,50;Gebucht\nGesamt;;4,50;\n`;
+    const saved = async () => (await hub.call('GET', `/api/v1/statement-layouts/${tenant}`)).items;
+    await send(page, date, 'kasse.csv', content, async () => {
+      await page.getByLabel('Currency of all rows').fill('CHF');
+      await page.getByText('"Gebucht" is unknown').waitFor();
+    });
+    await page.getByRole('alert').getByText('"Gebucht" is unknown').waitFor();
+    await page.getByLabel('Words for settled').fill('Gebucht');
+    await page.getByLabel('Role of line 3').selectOption('totals');
+    await page.getByRole('cell', { name: '-4.50 CHF' }).waitFor();
+    await page.getByLabel('Save the layout as').fill('kasse');
+    await fits(page, 'layout');
+    await page.getByRole('button', { name: 'Reconcile' }).click();
+    await page.getByText(/· kasse/).waitFor();
+
+    await send(page, date, 'again.csv', content, async () => {
+      await page.locator('summary').click();
+      await page.getByRole('cell', { name: '-4.50 CHF' }).waitFor();
+      assert.equal(await page.getByLabel('Save the layout as').inputValue(), 'kasse');
+      await page.getByLabel('Form of numbers').selectOption(',');
+    });
+    await page.getByText(/· kasse/).waitFor();
+    assert.deepEqual((await saved()).map(l => [l.saveAs, l.currency, l.decimalMark, l.totals]), [['kasse', 'CHF', ',', ['Gesamt']]]);
+
+    await send(page, date, 'trial.csv', content, () => page.getByLabel('Dry run').check());
+    await page.getByText(/· kasse/).waitFor();
+    await visit(page, `/reconciliations?tenant=${tenant}`);
+    await page.getByRole('row', { name: /Trial only.*trial\.csv/ }).waitFor();
+    page.once('dialog', dialog => dialog.accept());
+    await page.getByRole('button', { name: 'Delete' }).click();
+    await page.getByRole('table', { name: 'Saved layouts' }).waitFor({ state: 'detached' });
+    assert.deepEqual(await saved(), []);
+    await done();
+  });
+
   test('money in a suspense account that no open item has is a break', async () => {
     const { page, done } = await enter('amina');
     const amount = { amount: '15.00', currency: 'USD' };

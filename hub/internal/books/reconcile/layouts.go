@@ -64,7 +64,8 @@ func (r *intake) checkLayoutIsUsed(content []byte, saved []ops.StatementOptions,
 	own.Headings = headings
 	var layouts []statement.Layout
 	rivals := slices.DeleteFunc(slices.Clone(saved), func(o ops.StatementOptions) bool { return o.Rail != own.Rail || o.SaveAs == own.SaveAs })
-	for _, o := range append(rivals, own) {
+	byName := func(a, b ops.StatementOptions) int { return cmp.Compare(a.SaveAs, b.SaveAs) }
+	for _, o := range slices.SortedFunc(slices.Values(append(rivals, own)), byName) {
 		layouts = append(layouts, layoutOf(o))
 	}
 	if name := statement.LayoutFor(content, layouts); name != "" && name != own.SaveAs {

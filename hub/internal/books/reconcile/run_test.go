@@ -316,7 +316,7 @@ func TestHoldsAreStaleAfterADayOrWithoutAPayment(t *testing.T) {
 
 func TestFeesReversalsAndAccounts(t *testing.T) {
 	var w world
-	for _, id := range []string{"fee", "gross", "returned", "signed", "elsewhere"} {
+	for _, id := range []string{"fee", "gross", "returned", "plain", "elsewhere"} {
 		w.pay(id, contract.Committed, "1h", "1h")
 		w.post(id+":book", map[bool]ams.Account{true: "z", false: "a"}[id == "elsewhere"], -1000, "1h")
 	}
@@ -328,7 +328,7 @@ func TestFeesReversalsAndAccounts(t *testing.T) {
 	w.post("undone:fee-reverse", "a", 50, "1h")
 	w.post("fee:credit", "b", 1000, "1h") // blue keeps its accounts in the same system
 	statement := "fee,9.50,0.50,done\ngross,10.50,0.50,done\nelsewhere,10,1,done\nreturned,10,,done\nreturned,10,,reversed\n" +
-		"signed,-10,,done\nundone,-10,,done\nundone,10,,done\n"
+		"plain,10,,done\nundone,-10,,done\nundone,10,,done\n"
 	expect(t, w.reconcile(t, statement), "elsewhere different-account, kept different-state, returned different-state, debits 50.00/50.00")
 }
 

@@ -667,6 +667,40 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/statement-layouts/{tenant}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** A tenant's saved layouts, each with its name in saveAs */
+        get: operations["listStatementLayouts"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/statement-layouts/{tenant}/delete": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Delete a saved layout */
+        post: operations["deleteStatementLayout"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/statements/preview": {
         parameters: {
             query?: never;
@@ -676,7 +710,7 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        /** The first rows of a file as they are read, or their cells if its columns must be named */
+        /** The first 40 and the last 10 rows of a file as they are read, and their cells */
         post: operations["previewStatement"];
         delete?: never;
         options?: never;
@@ -4299,7 +4333,7 @@ export interface components {
             /** @description the CSV, xlsx, camt or MT940 file in base64, at most 32 MiB before encoding; without it, the statement is read from the rail */
             content?: string;
             name?: string;
-            /** @description the file's headings, or positions such as #9, for columns such as id, amount and status */
+            /** @description the file's headings, positions such as #9, or - for none, for columns such as id, amount and status */
             columns?: {
                 [key: string]: string;
             };
@@ -4327,11 +4361,50 @@ export interface components {
             };
             /** @enum {string} */
             dateOrder?: "dmy" | "mdy";
+            /** @description a saved layout, which the other options change */
+            layout?: string;
+            /** @description that of a CSV file, such as windows-1250 */
+            encoding?: string;
+            /** @description one character, or tab */
+            separator?: string;
+            /** @description the worksheet that has the table */
+            sheet?: string;
+            /** @description the line of the header; with noHeader, the last line above the rows */
+            headerLine?: number;
+            noHeader?: boolean;
+            /** @description such as DDMMMYYYY */
+            dateFormat?: string;
+            /** @enum {string} */
+            decimalMark?: "." | ",";
+            /**
+             * @description the sign of money out in the amount or debit column
+             * @enum {string}
+             */
+            signs?: "negative-out" | "positive-out" | "none";
+            /**
+             * @description whether an amount includes its row's fee
+             * @enum {string}
+             */
+            fees?: "included" | "extra";
+            /** @description what the file's words for statuses mean */
+            statuses?: {
+                [key: string]: "settled" | "pending" | "failed" | "reversed";
+            };
+            /** @description the labels of opening balances */
+            opening?: string[];
+            /** @description the labels of closing balances */
+            closing?: string[];
+            /** @description the labels of totals */
+            totals?: string[];
+            /** @description a row with only a description continues the one above */
+            continued?: boolean;
+            /** @description of a saved layout that fits no other header */
+            headings?: string[];
             /** @description lets a file add an account to its rail where uploads need an approval */
             newAccount?: boolean;
             /** @description holds a file that would add an account to its rail */
             knownAccountsOnly?: boolean;
-            /** @description saves columns, reference, ignore, end, currency, directions, dateOrder, covers and rail under this name, for later files with these headings */
+            /** @description saves the layout, with covers and rail, under this name, for later files with these headings */
             saveAs?: string;
         };
         Reconciliation: {
@@ -6449,6 +6522,68 @@ export interface operations {
             default: components["responses"]["Problem"];
         };
     };
+    listStatementLayouts: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                tenant: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": {
+                        items: components["schemas"]["Statement"][];
+                        next?: string;
+                    };
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    deleteStatementLayout: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                tenant: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "name": "acme"
+                 *     }
+                 */
+                "application/json": {
+                    name: string;
+                };
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": {
+                        name: string;
+                    };
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
     previewStatement: {
         parameters: {
             query?: never;
@@ -6468,6 +6603,7 @@ export interface operations {
                  */
                 "application/json": {
                     tenantId: string;
+                    date?: string;
                     statement: components["schemas"]["Statement"];
                 };
             };
@@ -6481,10 +6617,13 @@ export interface operations {
                 content: {
                     "application/json": {
                         problem?: string;
+                        /** @description the saved layout that fits */
+                        layout?: string;
                         table?: components["schemas"]["StatementTable"];
                         read?: {
                             line: number;
                             date?: string;
+                            day?: string;
                             references?: string[];
                             amount: string;
                             currency: string;

@@ -32,20 +32,36 @@ export function base64(file: File): Promise<string> {
   });
 }
 
-/** What a file does not say by itself. */
-export interface Layout {
-  columns: Record<string, string>; currency: string; rail: string; account: string; window: string; saveAs: string; replace: boolean;
-  /** The direction marks of money out and in, with commas between them. */
-  out: string; in: string;
-  dateOrder: Schemas['Statement']['dateOrder'] | '';
-  /** The template of the reference, and the beginnings of the first row below the table and of the ignored rows. */
-  reference: string; end: string; ignore: string[];
+export const statuses = ['settled', 'pending', 'failed', 'reversed'] as const;
+const directions = ['out', 'in'] as const;
+type Meaning = typeof statuses[number] | typeof directions[number];
+export type Saved = Schemas['Statement'];
+
+const blank = {
+  currency: '', rail: '', account: '', window: '', saveAs: '', reference: '', end: '', encoding: '', separator: '', sheet: '',
+  dateOrder: '', dateFormat: '', decimalMark: '', signs: '', fees: '', replace: false, noHeader: false, continued: false,
+};
+
+/** The form of a layout. words has the file's words for each direction and status, with commas between them. */
+export type Layout = typeof blank & Record<'ignore' | 'opening' | 'closing' | 'totals', string[]> & {
+  columns: Record<string, string>; words: Record<Meaning, string>; headerLine?: number | null; covers?: Saved['covers'];
+};
+
+/** Stands for an empty cell among the words. */
+const emptyCell = '""';
+
+/** Returns the form of a saved layout, or an empty one. */
+export function layoutOf(saved: Saved = {}): Layout {
+  const { directions: marks, statuses: states, headings: _, ...fields } = structuredClone(saved);
+  const known = [...Object.entries(marks ?? {}), ...Object.entries(states ?? {})];
+  const wordsFor = (meaning: Meaning) => known.filter(([, other]) => other === meaning).map(([word]) => word || emptyCell).join(', ');
+  const words = Object.fromEntries([...directions, ...statuses].map(meaning => [meaning, wordsFor(meaning)])) as Layout['words'];
+  return { ...blank, columns: {}, ignore: [], opening: [], closing: [], totals: [], ...fields, words };
 }
 
-export const emptyLayout = (): Layout => ({
-  columns: {}, currency: '', rail: '', account: '', window: '', saveAs: '', replace: false, out: '', in: '', dateOrder: '',
-  reference: '', end: '', ignore: [],
-});
+const layoutsOf = (tenant: string) => '/api/v1/statement-layouts/' + encodeURIComponent(tenant);
+export const layouts = async (tenant: string) => (await get<Result<'listStatementLayouts'>>(layoutsOf(tenant))).items;
+export const deleteLayout = (tenant: string, name: string) => post(layoutsOf(tenant) + '/delete', { name });
 
 /** Names each column by its heading, or by its position if that heading is empty or repeats. */
 export function columnsOf(table: Schemas['StatementTable'], headerLine: number, positions: Record<string, number>) {
@@ -61,8 +77,8 @@ export function columnsOf(table: Schemas['StatementTable'], headerLine: number, 
 /** The beginning of a file: its rows as they are read, and the cells of a table. */
 export type Sample = Result<'previewStatement'>;
 
-export const sample = async (tenantId: string, file: File, layout = emptyLayout()) =>
-  post<Sample>('/api/v1/statements/preview', { tenantId, statement: await statementOf(file, layout) });
+export const sample = async (tenantId: string, date: string, file: File, layout: Layout) =>
+  post<Sample>('/api/v1/statements/preview', { tenantId, date, statement: await statementOf(file, layout) });
 
 type Request = Schemas['ReconciliationRequest'];
 
@@ -76,12 +92,13 @@ async function send(request: Request, dryRun: boolean, key: string) {
 }
 
 async function statementOf(file: File, layout: Layout): Promise<Schemas['Statement']> {
-  const { out, in: into, dateOrder, ...options } = layout;
-  const marks = (text: string, direction: 'in' | 'out') => text.split(',').map(mark => [mark.trim(), direction] as const).filter(([mark]) => mark);
-  const directions = Object.fromEntries([...marks(out, 'out'), ...marks(into, 'in')]);
-  const columns = Object.fromEntries(Object.entries(layout.columns).filter(([, heading]) => heading));
+  const { words, ...options } = layout;
+  const meanings = <T extends Meaning>(all: readonly T[]) => Object.fromEntries(all.flatMap(meaning =>
+    words[meaning].split(',').map(word => word.trim()).filter(Boolean).map(word => [word === emptyCell ? '' : word, meaning] as const)));
+  const stated = Object.fromEntries(Object.entries(options).filter(([, value]) => value));
   return {
-    ...options, columns, directions, dateOrder: dateOrder || undefined, knownAccountsOnly: true, name: file.name, content: await base64(file),
+    ...stated, directions: meanings(directions), statuses: meanings(statuses), knownAccountsOnly: true, name: file.name,
+    content: await base64(file),
   };
 }
 
@@ -89,10 +106,9 @@ export async function start(tenantId: string, date: string, dryRun: boolean, fil
   return send({ tenantId, date, statement: file && await statementOf(file, layout) }, dryRun, key);
 }
 
-/** Returns the result of a dry run, once that has ended. */
-export async function tryOut(tenantId: string, date: string, file: File, layout: Layout, key: string, signal: AbortSignal) {
-  let found = await start(tenantId, date, true, file, layout, key);
-  while (found.state === 'RUNNING') {
+/** Polls a run until it has ended, or is far enough. */
+export async function follow(found: Run, signal: AbortSignal, isFarEnough = (_: Run) => false) {
+  while (found.state === 'RUNNING' && !isFarEnough(found)) {
     await new Promise(resolve => setTimeout(resolve, 300));
     found = await run(found.id, signal);
   }

@@ -1,10 +1,10 @@
 <script lang="ts">
-  // A dry run of a file with its layout: the first rows as they are read, how many match, and whether the balances agree.
+  // A dry run of a file with its layout: how many rows match, and whether the balances agree.
   import { onDestroy } from 'svelte';
   import { once } from '../act/once';
   import { type Problem, problemOf } from '../api/problem';
   import * as api from '../api/reconciliations';
-  import { count, money } from '../format';
+  import { count } from '../format';
   import { t } from '../texts/index.svelte';
   import StatementRows from './StatementRows.svelte';
   import Trouble from './Trouble.svelte';
@@ -12,7 +12,7 @@
   let { tenant, date, file, layout }: { tenant: string; date: string; file: File; layout: api.Layout } = $props();
   const leaving = new AbortController();
   const inputs = $derived(JSON.stringify([tenant, date, layout]));
-  let last = $state.raw<{ inputs: string; sample?: api.Sample; run?: api.Run; problem?: Problem }>();
+  let last = $state.raw<{ inputs: string; run?: api.Run; problem?: Problem }>();
   const shown = $derived(last?.inputs === inputs ? last : undefined);
   let busy = $state(false);
   onDestroy(() => leaving.abort());
@@ -21,8 +21,7 @@
     const tried = inputs;
     busy = true;
     try {
-      const [sample, run] = await Promise.all([api.sample(tenant, file, layout), api.tryOut(tenant, date, file, layout, once(), leaving.signal)]);
-      last = { inputs: tried, sample, run };
+      last = { inputs: tried, run: await api.follow(await api.start(tenant, date, true, file, layout, once()), leaving.signal) };
     } catch (thrown) { last = { inputs: tried, problem: problemOf(thrown) }; }
     busy = false;
   }
@@ -41,14 +40,6 @@
     {@const s = shown.run.result.statement}
     <p role="status"><strong>{t('layout.matches', { matched: count(s.matched), rows: count(s.rows) })}</strong> {t(`layout.balances.${verdictOn(shown.run.result)}`)}</p>
     <StatementRows statement={s} />
-  {/if}
-  {#if shown?.sample?.read}
-    <div class="scroll"><table aria-label={t('layout.preview')}>
-      <thead><tr><th>{t('layout.line')}</th><th>{t('column.date')}</th><th>{t('column.id')}</th><th class="end">{t('column.amount')}</th></tr></thead>
-      <tbody>{#each shown.sample.read as row, i (i)}
-        <tr><td>{row.line}</td><td>{row.date}</td><td class="wrap">{row.references?.join(' · ')}</td><td class="end">{money(row.amount, row.currency)}</td></tr>
-      {/each}</tbody>
-    </table></div>
   {/if}
 </div>
 

@@ -58,7 +58,7 @@
         {#if r.result.statement}
           {@const s = r.result.statement}
           <section class="card">
-            <header><h2>{t('run.rows', { n: s.rows })}</h2><span class="soft small">{[named('format', s.format), ...s.places.map(place)].join(' · ')}</span></header>
+            <header><h2>{t('run.rows', { n: s.rows })}</h2><span class="soft small">{[named('format', s.format), ...s.layout ? [s.layout] : [], ...s.places.map(place)].join(' · ')}</span></header>
             <div class="pad"><StatementRows statement={s} /></div>
             {#if s.rows && !s.directed}<p class="remark soft">{t('rows.undirected')}</p>{/if}
           </section>
