@@ -157,8 +157,7 @@ export function statements() {
     await page.getByText(/· kasse/).waitFor();
     await visit(page, `/reconciliations?tenant=${tenant}`);
     await page.getByRole('row', { name: /Trial only.*trial\.csv/ }).waitFor();
-    page.once('dialog', dialog => dialog.accept());
-    await page.getByRole('button', { name: 'Delete' }).click();
+    for (const name of ['Delete', 'Delete for good']) await page.getByRole('button', { name, exact: true }).click();
     await page.getByRole('table', { name: 'Saved layouts' }).waitFor({ state: 'detached' });
     assert.deepEqual(await saved(), []);
     await done();

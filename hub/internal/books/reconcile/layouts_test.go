@@ -87,8 +87,8 @@ func TestATableTakesLinearTime(t *testing.T) {
 		expect(t, fmt.Sprint(w.run(t, content).result.Statement.Matched), fmt.Sprint(count))
 		took = append(took, time.Since(began))
 	}
-	ratio := float64(took[1]) / float64(took[0])
-	if t.Logf("20,000 and 200,000 rows take %v: a ratio of %.1f", took, ratio); ratio > 12 {
+	t.Logf("20,000 and 200,000 rows take %v: a ratio of %.1f", took, float64(took[1])/float64(took[0]))
+	if testkit.TooSlow(took[1], 12*took[0]) {
 		t.Error("the ratio is above 12")
 	}
 }

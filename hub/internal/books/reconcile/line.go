@@ -65,9 +65,8 @@ type line struct {
 	isMatched bool
 	// inBalance reports that its statement has balances, which the row has changed if it moves.
 	inBalance bool
-	// includesFee reports that its amount is known to be all that it has moved.
-	// excludesFee reports that it is known to have moved its fee too.
-	includesFee, excludesFee bool
+	// fee reports whether its amount is known to be all that it has moved, or its fee is known to have moved too.
+	fee struct{ isIncluded, isExtra bool }
 }
 
 // part names the rows of its statement that cannot repeat each other: those of one file in an archive, or of all its pages.

@@ -39,6 +39,14 @@ func TestALayoutStatesWhatAFileDoesNotShow(t *testing.T) {
 		"a separator":     {"id~credit\na~1\n", nil, Notation{Separator: "~"}, "no row", "a 1.00 USD"},
 		"no header":       {"Bank\na;1,5\nb;2\n", names{"id": "#1", "debit": "#2"}, Notation{NoHeader: true, HeaderLine: 1}, "no row", "a -1.50"},
 		"a line's amount": {"date,details,debit\n2026-03-03,x,1\n,INV00017 9.50 EUR,\n", nil, Notation{Continued: true}, "line 3", "INV00017 -1"},
+		"wider rows": {
+			"id,credit\na,1,INV00017\n", names{"memo": "#3"}, Notation{HeaderLine: 1}, "more cells than the header", "a|INV00017 1.00 USD",
+		},
+		"figures beside labels": {
+			"Solde initial;31.12.2026;USD;5,00\nid;credit\na;1,00\nSolde final: 6,00 USD\n", nil,
+			Notation{Opening: []string{"Solde initial"}, Closing: []string{"Solde final"}},
+			"mark it with", "from 5.00 to 6.00 USD",
+		},
 		"a worksheet": {
 			workbook(t, [][]any{{"id", "credit"}, {"a", 1}}, [][]any{{"id", "credit"}, {"b", 2}}), nil,
 			Notation{Sheet: "Sheet2"},
@@ -72,6 +80,8 @@ func TestTheWholeFileShowsHowToReadACell(t *testing.T) {
 		"id,credit,details\na,1,12\" tiles\nb,2,\"x, y\"\n":          "a 1.00 USD; b 2.00 USD",
 		"id,credit,details\na,1,\"tiles\nb,2,y\n":                    "has a field in quotes that does not end",
 		"date,details,debit\n2026-03-03,Transfer,1\n,INV00017 Ada\n": "INV00017 -1.00 USD",
+		"details,date,debit\nx,2026-03-03,1\nEUR\ny,2026-03-03,2\n":  "-1.00 USD; -2.00 EUR",
+		"details,date,debit\nx,2026-03-03,1\ny;2026-03-03;2\n":       "it has another separator",
 		page("1", 9, "105?00SEPA?20Bill?21INV00017?32Ada"):           "|INV00017 -1.00 EUR",
 		page("1", 9, "020~00SEPA~20INV00017~32Ada"):                  "|INV00017 -1.00 EUR",
 		":20:S\n:25:1\n:34F:EUR0,\n:61:260531D1,NTRFa\n":             "is an MT942",
@@ -84,7 +94,8 @@ func TestTheWholeFileShowsHowToReadACell(t *testing.T) {
 
 func TestAFormatGivesTheDay(t *testing.T) {
 	for format, date := range map[string]string{
-		"DDMMMYYYY": "30DEC2026", "YY/MM/DD": "26/12/30 08:15", "DD.MM": "30.12", "YYYY年MM月DD日": "2026年12月30日", "* DD MMM": "Wed 30 December",
+		"DDMMMYYYY": "30DEC2026", "YY/MM/DD": "26/12/30 08:15", "DD.MM": "30.12",
+		"YYYY年MM月DD日": "2026年12月30日", "* DD MMM": "Wed 30 December",
 	} {
 		options := Options{Day: time.Date(2027, 1, 2, 0, 0, 0, 0, time.UTC), Layout: Layout{Currency: "USD"}}
 		options.Layout.DateFormat = format

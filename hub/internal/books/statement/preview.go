@@ -63,7 +63,8 @@ type PreviewCells struct {
 func Inspect(content []byte, options Options) Preview {
 	p := Preview{Headings: []string{}, Rows: [][]string{}}
 	summary, err := Read(content, options, func(r Row) error {
-		p.Read = keep(p.Read, PreviewRow{r.Line, r.Date, r.Day(options.Day), r.References, r.Amount.Decimal(), string(r.Amount.Currency), r.Status})
+		day := r.Day(options.Day)
+		p.Read = keep(p.Read, PreviewRow{r.Line, r.Date, day, r.References, r.Amount.Decimal(), string(r.Amount.Currency), r.Status})
 		return nil
 	})
 	if err != nil {
@@ -86,7 +87,9 @@ func Inspect(content []byte, options Options) Preview {
 	p.Table = &PreviewTable{Rows: slices.Concat(v.top, v.rows), HeaderLine: v.header.Line, Positions: map[string]int{}}
 	columns := map[string]string{}
 	for name, i := range layout.locate(v.header.Cells).at {
-		columns[name], p.Table.Positions[name] = v.header.Cells[i], i+1
+		if p.Table.Positions[name] = i + 1; i < len(v.header.Cells) {
+			columns[name] = v.header.Cells[i]
+		}
 	}
 	if err != nil && len(p.Read) == 0 {
 		p.Headings, p.Columns = v.header.Cells, columns

@@ -93,6 +93,9 @@ func (f *finder) Header(format sheet.Format, header sheet.Row, _ []sheet.Row) bo
 	if l := f.layoutFor(header.Cells); l != nil {
 		p := &plan{Layout: *l, columns: l.locate(header.Cells), source: l.dialect(), header: header, provider: formatOf(header.Cells)}
 		p.source.Separator, p.source.Sheet, p.source.HeaderLine = format.Separator, format.Sheet, header.Line
+		for _, i := range p.at {
+			p.header.Cells = append(p.header.Cells, make([]string, max(i+1-len(p.header.Cells), 0))...)
+		}
 		p.isSaved, f.found = l != f.own, p
 	}
 	return false
@@ -157,7 +160,7 @@ func (l Layout) locate(cells []string) columns {
 	}
 	for name, usual := range headings {
 		if i, isDeclared := l.positionOf(name, cells); isDeclared {
-			if i < len(cells) {
+			if i < len(cells) || l.HeaderLine > 0 || l.NoHeader { // The rows may be wider than a header at a stated line.
 				c.at[name] = i
 			}
 			continue

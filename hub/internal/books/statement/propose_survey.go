@@ -54,7 +54,8 @@ func (s *survey) Row(row sheet.Row) bool {
 	}
 	if s.continues(row) {
 		s.hasFurtherLines = true
-		s.hasAmountInLine = s.hasAmountInLine || slices.ContainsFunc(row.Cells, amountInText.MatchString)
+		s.hasAmountInLine = s.hasAmountInLine || slices.ContainsFunc(row.Cells, amountInText.MatchString) ||
+			hasSeparators(s.cell(row, "description"))
 		return true
 	}
 	if len(s.first) < maxSurveyed {
@@ -114,7 +115,7 @@ func (s *survey) conclude() error {
 	if err := cmp.Or(s.err, s.unsettled, s.proposeDateOrder(), s.proposeSigns()); err != nil {
 		return err
 	}
-	s.Continued = s.Continued || s.hasFurtherLines && !s.hasAmountInLine
+	s.Continued = s.Continued || s.provider == Table && s.hasFurtherLines && !s.hasAmountInLine
 	if marks := slices.Collect(maps.Keys(s.decimalMarks)); len(marks) == 1 {
 		s.DecimalMark = cmp.Or(s.DecimalMark, marks[0])
 	}

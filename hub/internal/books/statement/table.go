@@ -133,9 +133,13 @@ func (t *table) flush() error {
 	return t.visit(*r)
 }
 
-// continues reports whether a row has a description and nothing else of a movement.
+// continues reports whether a row has a description and nothing else of a movement, and is no heading of an account or a currency.
 func (t *table) continues(row sheet.Row) bool {
-	return t.cell(row, "description") != "" && !t.hasPartOfMovement(row)
+	if t.cell(row, "description") == "" || t.hasPartOfMovement(row) {
+		return false
+	}
+	namesCurrency := t.cell(row, "currency") == "" && slices.ContainsFunc(row.Cells, isCurrency)
+	return !namesCurrency && (t.accountName == "" || accountIn(row) == "")
 }
 
 func (t *table) hasPartOfMovement(row sheet.Row) bool {
@@ -266,7 +270,8 @@ func (t *table) parse(row sheet.Row) (r Row, err error) {
 	r.Sender, r.Receiver = t.cell(row, "sender"), t.cell(row, "receiver")
 	beyond := row.Cells[min(len(row.Cells), len(t.header.Cells)):]
 	if t.format.Separator != 0 && strings.Join(beyond, "") != "" {
-		return r, errors.New("it has more cells than the header: put values that contain the separator into quotes")
+		return r, errors.New("it has more cells than the header: put values that contain the separator into quotes, " +
+			"or state --header-line and name the last column by its position, as in --column memo=#9")
 	}
 	id, err := t.identifier(row, "id")
 	if err != nil {

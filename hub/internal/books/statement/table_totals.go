@@ -116,12 +116,15 @@ func (t *table) readDecoration(row sheet.Row) (is bool, err error) {
 	}
 	if len(filled) == 1 {
 		text := filled[0]
-		separators := max(strings.Count(text, ";"), strings.Count(text, "\t"), strings.Count(text, "|"), strings.Count(text, ",")-1)
-		switch {
-		case separators > 1:
+		switch l, figure := t.cutLabel(text); {
+		case hasSeparators(text):
 			return true, errors.New("it has another separator than the header: save the whole file with one separator")
 		case isCurrency(text):
 			t.fallback = text
+			return true, nil
+		case l != noLabel && amountInText.MatchString(figure): // The label and its figure share a cell.
+			figure = strings.ToUpper(strings.TrimSpace(figure[strings.LastIndex(figure, ":")+1:]))
+			t.postpone(l, columnOfTotal(strings.Split(text, ":")[0]), sheet.Row{Line: row.Line, Cells: []string{figure}}, 0)
 			return true, nil
 		case amountInText.MatchString(text):
 			return true, errors.New("it has an amount, and is neither a row nor a total in the columns of the header" + markIt)
@@ -136,6 +139,11 @@ func (t *table) readDecoration(row sheet.Row) (is bool, err error) {
 		t.list(row)
 	}
 	return is, nil
+}
+
+// hasSeparators reports whether a cell looks like a row with another separator.
+func hasSeparators(text string) bool {
+	return max(strings.Count(text, ";"), strings.Count(text, "\t"), strings.Count(text, "|"), strings.Count(text, ",")-1) > 1
 }
 
 // isRule reports whether a row has only punctuation, such as a line of asterisks.
@@ -265,16 +273,21 @@ func columnOfTotal(text string) string {
 	return ""
 }
 
+var writtenDate = regexp.MustCompile(`^\d{1,4}[./-]\d\d?[./-]\d{2,4}$`)
+
 // readLabels reads the pairs of a label and a value in a line outside the columns.
 func (t *table) readLabels(row sheet.Row) {
 	for i, cell := range row.Cells {
-		next := slices.IndexFunc(row.Cells[i+1:], func(cell string) bool { return cell != "" })
+		l := t.labelIn(cell)
+		next := slices.IndexFunc(row.Cells[i+1:], func(cell string) bool { // A figure may follow its currency or its date.
+			return cell != "" && (l == noLabel || !isCurrency(cell) && !writtenDate.MatchString(cell))
+		})
 		if cell == "" || next < 0 {
 			continue
 		}
 		next += i + 1
 		value, name := row.Cells[next], fold(cell)
-		switch l := t.labelIn(cell); {
+		switch {
 		case slices.Contains(headings["currency"], name) && isCurrency(value):
 			t.fallback = cmp.Or(t.fallback, value)
 		case slices.Contains(headings["window"], name), name == "settlementid":

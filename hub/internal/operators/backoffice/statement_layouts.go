@@ -1,6 +1,9 @@
 package backoffice
 
 import (
+	"errors"
+	"net/http"
+
 	"github.com/payhub/payhub/hub/internal/operators/action"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/ops"
@@ -34,7 +37,10 @@ func (a *reconciliationAPI) deleteLayout(r *request) (any, error) {
 	if err := r.readUpTo(maxBody, &body); err != nil {
 		return nil, err
 	}
-	if err := ops.NewStatements(a.store).DeleteLayout(r.Context(), tenant, body.Name); err != nil {
+	switch err := ops.NewStatements(a.store).DeleteLayout(r.Context(), tenant, body.Name); {
+	case errors.Is(err, ops.ErrNotFound):
+		return nil, refuse(http.StatusNotFound, "see payhub statement layout list", "the tenant has no saved layout %.64q", body.Name)
+	case err != nil:
 		return nil, err
 	}
 	auth.NoteEffect(r.Context(), "statement layout %q of %s is deleted", body.Name, tenant)

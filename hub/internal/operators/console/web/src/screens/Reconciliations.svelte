@@ -34,6 +34,8 @@
   let saved = $state.raw<api.Saved[]>([]);
   let failure = $state('');
   let open = $state(false);
+  /** The layout whose deletion waits for a second click. */
+  let deleting = $state('');
   /** Whether the form has a saved layout, or the user's own, so that no other replaces it. */
   let isChosen = false;
   const known = $derived(tenants.data?.some(x => x.id === tenant.trim()) ? tenant.trim() : '');
@@ -79,7 +81,8 @@
   }
 
   async function remove(name: string) {
-    if (!confirm(t('layouts.delete.sure', { name }))) return;
+    if (deleting !== name) { deleting = name; return; }
+    deleting = '';
     await api.deleteLayout(known, name);
     if (layout.saveAs === name) layout = api.layoutOf();
     await listLayouts(known);
@@ -144,7 +147,7 @@
             <td class="wrap">{one.saveAs}</td><td>{one.rail}</td><td>{one.currency}</td>
             <td class="end">{#if may('POST /api/v1/reconciliations')}
               <button onclick={() => { choose(one); open = true; }}>{t('layouts.edit')}</button>
-              <button onclick={() => remove(one.saveAs ?? '').catch(fail)}>{t('layouts.delete')}</button>
+              <button onclick={() => remove(one.saveAs ?? '').catch(fail)}>{t(deleting === one.saveAs ? 'layouts.delete.sure' : 'layouts.delete')}</button>
             {/if}</td>
           </tr>
         {/each}

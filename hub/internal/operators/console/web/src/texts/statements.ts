@@ -135,7 +135,7 @@ export const statementsEn = {
   'layouts.hint': 'A change is saved when a file is reconciled with it.',
   'layouts.edit': 'Use or edit',
   'layouts.delete': 'Delete',
-  'layouts.delete.sure': 'Delete the layout {name}?',
+  'layouts.delete.sure': 'Delete for good',
   'run.preview': 'Trial only',
   'column.memo': 'Further text',
   'rows.ignored': 'Ignored',

@@ -137,7 +137,7 @@ export const statementsFr: Record<keyof typeof statementsEn, string> = {
   'layouts.hint': 'Une modification est enregistrée au rapprochement d’un fichier.',
   'layouts.edit': 'Utiliser ou modifier',
   'layouts.delete': 'Supprimer',
-  'layouts.delete.sure': 'Supprimer le format {name} ?',
+  'layouts.delete.sure': 'Supprimer définitivement',
   'run.preview': 'Simple essai',
   'column.memo': 'Texte complémentaire',
   'rows.ignored': 'Ignorées',
