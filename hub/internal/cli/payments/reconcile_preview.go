@@ -12,8 +12,8 @@ import (
 	"github.com/payhub/payhub/hub/internal/operators/backoffice"
 )
 
-// printPreview shows the first and last rows of a statement as they are read, or else its columns with their positions. It writes to standard
-// error, so that the output stays one JSON document.
+// printPreview shows the first and last rows of a statement as they are read, or else its columns with their positions. It writes to
+// standard error, so that the output stays one JSON document.
 func printPreview(ctx context.Context, a *kit.App, request backoffice.ReconciliationRequest) error {
 	var preview statement.Preview
 	body := map[string]any{"tenantId": request.Tenant, "date": request.Date, "statement": request.Statement}
