@@ -23,7 +23,7 @@ var (
 var binaryScenarios = map[string][]string{
 	"./test/payments": {
 		"TestAPaymentGoesThrough", "TestOneIDIsOnePayment", "TestAHundredAtOnce", "TestRefund", "TestRefusals",
-		"TestARefusedCreditReleasesTheHold", "TestOneOfConcurrentRefundsOfLegsIsAccepted", "TestTenantOnHTTPAdapter",
+		"TestARefusedCreditReleasesTheHold", "TestConcurrentRefundsOfLegsUnderOneKeyPayOnce", "TestTenantOnHTTPAdapter",
 	},
 	"./test/mojaloop":                       {"TestDevRunsASchemeOfItsOwn", "TestARefundOverTheSchemeWithLegs"},
 	"./hub/internal/orders/inbox/scenarios": {"TestN1_WrongEngine", "TestN4_EarlyCallback"},

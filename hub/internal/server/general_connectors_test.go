@@ -48,6 +48,7 @@ func TestModelsCallHostsThatWantACertificate(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
+			o.Hosts = []string{"127.0.0.1"}
 			gateway, client := sdktest.NewGateway(t)
 			defer sdktest.Run(t, client, http.Handlers(o)...)()
 			end := gateway.Await(t, gateway.Add(&gatewaypb.ActivatedJob{
