@@ -43,7 +43,7 @@ func (r *rules) unbookedRows(g *group, p *payment, v *verdict) (rows []line) {
 		l.booked, l.isMatched = r.bookings.amounts[l.ID], isMatch(l.ID) || isMatch(storedID(l.ID)) // The match of a sum holds for its shares.
 		l.Amount.Minor -= l.booked
 		from := r.statementOf(l)
-		l.inBalance, l.fee.isIncluded, l.fee.isExtra = len(from.Summary.Balances) > 0, from.FeesIncluded, from.FeesExtra
+		l.inBalance, l.feeReading.isIncluded, l.feeReading.isExtra = len(from.Summary.Balances) > 0, from.FeesIncluded, from.FeesExtra
 		if p != nil && !r.limits.mayAccompany(l, p) {
 			l.Kind = statement.Payment
 		}
@@ -353,8 +353,8 @@ func (p *payment) matches(l line) bool {
 		want = p.Target
 	}
 	difference := got.Minor - want.Minor
-	explained := difference == 0 || !l.fee.isExtra && (difference == l.Fee || difference == -l.Fee)
-	if l.fee.isIncluded && l.Directed { // The fee is money out, so it cannot explain that less has left.
+	explained := difference == 0 || !l.feeReading.isExtra && (difference == l.Fee || difference == -l.Fee)
+	if l.feeReading.isIncluded && l.Directed { // The fee is money out, so it cannot explain that less has left.
 		explained = difference == 0 || amount{Minor: l.Amount.Minor + l.Fee}.abs().Minor == want.Minor
 	}
 	return want.Currency == "" || want.Currency == got.Currency && explained

@@ -65,8 +65,8 @@ type line struct {
 	isMatched bool
 	// inBalance reports that its statement has balances, which the row has changed if it moves.
 	inBalance bool
-	// fee reports whether its amount is known to be all that it has moved, or its fee is known to have moved too.
-	fee struct{ isIncluded, isExtra bool }
+	// feeReading reports whether its amount is known to be all that it has moved, or its fee is known to have moved too.
+	feeReading struct{ isIncluded, isExtra bool }
 }
 
 // part names the rows of its statement that cannot repeat each other: those of one file in an archive, or of all its pages.

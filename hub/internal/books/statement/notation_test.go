@@ -76,15 +76,17 @@ func TestALayoutStatesWhatAFileDoesNotShow(t *testing.T) {
 
 func TestTheWholeFileShowsHowToReadACell(t *testing.T) {
 	for content, want := range map[string]string{
-		"id;credit\na;7.000\nb;1,5\n":                                "a 7000.00 USD; b 1.50 USD",
-		"id,credit,details\na,1,12\" tiles\nb,2,\"x, y\"\n":          "a 1.00 USD; b 2.00 USD",
-		"id,credit,details\na,1,\"tiles\nb,2,y\n":                    "has a field in quotes that does not end",
-		"date,details,debit\n2026-03-03,Transfer,1\n,INV00017 Ada\n": "INV00017 -1.00 USD",
-		"details,date,debit\nx,2026-03-03,1\nEUR\ny,2026-03-03,2\n":  "-1.00 USD; -2.00 EUR",
-		"details,date,debit\nx,2026-03-03,1\ny;2026-03-03;2\n":       "it has another separator",
-		page("1", 9, "105?00SEPA?20Bill?21INV00017?32Ada"):           "|INV00017 -1.00 EUR",
-		page("1", 9, "020~00SEPA~20INV00017~32Ada"):                  "|INV00017 -1.00 EUR",
-		":20:S\n:25:1\n:34F:EUR0,\n:61:260531D1,NTRFa\n":             "is an MT942",
+		"id;credit\na;7.000\nb;1,5\n":                                 "a 7000.00 USD; b 1.50 USD",
+		"id,credit,details\na,1,12\" tiles\nb,2,\"x, y\"\n":           "a 1.00 USD; b 2.00 USD",
+		"id,credit,currency\na,\"\\7,000\",JPY\nb,\"1,000.00\",JPY\n": "a 7000 JPY",
+		"id,credit,created\na,1,2018-02-25T12:34:56Z\n":               `the column "created" looks like the date`,
+		"id,credit,details\na,1,\"tiles\nb,2,y\n":                     "has a field in quotes that does not end",
+		"date,details,debit\n2026-03-03,Transfer,1\n,INV00017 Ada\n":  "INV00017 -1.00 USD",
+		"details,date,debit\nx,2026-03-03,1\nEUR\ny,2026-03-03,2\n":   "-1.00 USD; -2.00 EUR",
+		"details,date,debit\nx,2026-03-03,1\ny;2026-03-03;2\n":        "it has another separator",
+		page("1", 9, "105?00SEPA?20Bill?21INV00017?32Ada"):            "|INV00017 -1.00 EUR",
+		page("1", 9, "020~00SEPA~20INV00017~32Ada"):                   "|INV00017 -1.00 EUR",
+		":20:S\n:25:1\n:34F:EUR0,\n:61:260531D1,NTRFa\n":              "is an MT942",
 	} {
 		if got := read(content, Options{Layout: Layout{Currency: "USD"}}); !strings.Contains(got, want) {
 			t.Errorf("%q is read as %q, want %q", content, got, want)

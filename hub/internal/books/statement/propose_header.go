@@ -57,7 +57,7 @@ func findHeader(content []byte, options Options) (*plan, error) {
 		return nil, errors.New("the file is not UTF-8: name its encoding, as in --encoding windows-1251")
 	case problem == nil, problem == sheet.ErrNoHeader:
 		return nil, fmt.Errorf("no row has the headings of an id (%s) and an amount (%s): name the file's own headings, "+
-			"as in --column id=Ref, and see --encoding, --header-line and --no-header",
+			"as in --column id=Ref, or a date and a description in place of the id; see --encoding, --header-line and --no-header",
 			cmp.Or(own.Columns["id"], "such as Transfer ID"), cmp.Or(own.Columns["amount"], "such as Amount, or Debit and Credit"))
 	}
 	return nil, problem

@@ -122,7 +122,24 @@ func (s *survey) conclude() error {
 	if !s.has("balance") && s.Columns["balance"] != noColumn {
 		s.proposeBalance()
 	}
+	if !s.has("date") && s.Columns["date"] != noColumn && s.provider == Table {
+		s.proposeDate()
+	}
 	return nil
+}
+
+// proposeDate warns of an unused column of dates, because without them an old file looks like the day's.
+func (s *survey) proposeDate() {
+	i := slices.IndexFunc(s.unused, func(i int) bool {
+		hasNoDate := func(row sheet.Row) bool {
+			return i >= len(row.Cells) || plainNumber.MatchString(row.Cells[i]) || usualDay(row.Cells[i], DayFirst) == ""
+		}
+		return len(s.first) > 0 && !slices.ContainsFunc(s.first, hasNoDate)
+	})
+	if i >= 0 {
+		const warning = "the column %.40q looks like the date, and was not checked: name it with --column date=…"
+		s.warnings = append(s.warnings, fmt.Sprintf(warning, s.header.Cells[s.unused[i]]))
+	}
 }
 
 func (s *survey) proposeDateOrder() (err error) {
@@ -166,7 +183,7 @@ func (s *survey) proposeBalance() {
 				isNumeric = isNumeric || balance.stated
 			}
 		}
-		followsRows := a.balances > 1 && len(a.running) <= a.balances
+		followsRows := a.balances > 1 && 2*len(a.running) <= a.balances+2
 		if heading := s.header.Cells[i]; followsRows || isNumeric && balanceHeading.MatchString(fold(heading)) {
 			s.warnings = append(s.warnings,
 				fmt.Sprintf("the column %.40q looks like a balance, and was not checked: name it with --column balance=…", heading))

@@ -325,7 +325,7 @@ func (t *table) parse(row sheet.Row) (r Row, err error) {
 }
 
 // markIt ends the errors about a row that may be no movement.
-const markIt = "; if the row is no movement, mark it with --opening, --closing, --total or --ignore"
+const markIt = "; if the row is no movement, mark it with --opening, --closing, --total, --continued or --ignore"
 
 func (t *table) identifier(row sheet.Row, name string) (string, error) {
 	if t.cell(row, name) == "" {

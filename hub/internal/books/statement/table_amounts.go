@@ -160,6 +160,9 @@ func (t *table) unsigned(text string, currency money.Currency) (digits string, s
 		return strings.TrimFunc(text, func(r rune) bool { return unicode.IsSpace(r) || unicode.Is(unicode.Sc, r) })
 	}
 	text = trim(strings.Replace(strings.ReplaceAll(text, "−", "-"), string(currency), "", 1))
+	if currency == "JPY" || currency == "KRW" { // Their national encodings have the symbol in the place of the backslash.
+		text = strings.Replace(text, `\`, "", 1)
+	}
 	if digits := strings.TrimRightFunc(text, unicode.IsLetter); digits != text {
 		if sign := markSigns[meaningOf(t.Directions, text[len(digits):])]; sign != 0 {
 			return trim(digits), sign, true
