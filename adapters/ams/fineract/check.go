@@ -143,7 +143,7 @@ func (k *checker) permissions(ctx context.Context, u user) {
 	if len(k.findings) == before {
 		k.report("permissions", OK, "", "the user has all %d", len(needed))
 	}
-	if !slices.Contains(u.Permissions, "CHECKER_SUPER_USER") {
+	if !u.may("CHECKER_SUPER_USER") { // Fineract executes the commands of such a user without an approval.
 		k.makerChecker(ctx, needed)
 	}
 }

@@ -41,9 +41,7 @@ func TestACheckNamesEachProblemWithItsFix(t *testing.T) {
 	f.options.ClearingAccounts = map[string]int64{fineract.Default: 1, "switch": 5, "wallet": 40}
 	f.SetBusinessDate("green", monday.AddDate(0, 0, -2))
 	responses := map[string]string{
-		"/authentication":                    `{"officeId":2,"permissions":["ALL_FUNCTIONS_READ","DEPOSIT_SAVINGSACCOUNT"]}`,
-		"/configurations/name/maker-checker": `{"enabled":true}`,
-		"/permissions":                       `[{"code":"DEPOSIT_SAVINGSACCOUNT","selected":true},{"code":"CREATE_CLIENT","selected":true}]`,
+		"/authentication": `{"officeId":2,"permissions":["ALL_FUNCTIONS_READ","DEPOSIT_SAVINGSACCOUNT"]}`,
 		"/savingsproducts/1": `{"name":"Basic","currency":{"code":"USD","decimalPlaces":0},"lockinPeriodFrequency":3,"accountingRule":{"id":2},
 			"paymentChannelToFundSourceMappings":[{"paymentType":{"id":2},"fundSourceAccount":{"id":2}}]}`,
 	}
@@ -68,6 +66,22 @@ func TestACheckNamesEachProblemWithItsFix(t *testing.T) {
 	} {
 		if !strings.Contains(problems, want) {
 			t.Errorf("%q is not among\n%s", want, problems)
+		}
+	}
+}
+
+func TestACheckKnowsWhichPermissionsBypassMakerChecker(t *testing.T) {
+	for permission, bypasses := range map[string]bool{"ALL_FUNCTIONS": true, "CHECKER_SUPER_USER": true, "ALL_FUNCTIONS_READ": false} {
+		f := newFixture(t, withPaymentTypes)
+		f.intercept(func(w http.ResponseWriter, r *http.Request) bool {
+			isLogin := r.URL.Path == fineractdouble.Root+"/authentication"
+			if isLogin {
+				fmt.Fprintf(w, `{"officeId":1,"permissions":[%q]}`, permission)
+			}
+			return isLogin
+		})
+		if problems := strings.Join(f.problems(), "\n"); strings.Contains(problems, "maker-checker") == bypasses {
+			t.Errorf("with %s it found %q", permission, problems)
 		}
 	}
 }

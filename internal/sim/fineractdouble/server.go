@@ -124,6 +124,7 @@ func (s *Server) routes() {
 		"POST " + Root + "/authentication":                                    showUser,
 		"GET " + Root + "/userdetails":                                        showUser,
 		"GET " + Root + "/configurations/name/maker-checker":                  showMakerChecker,
+		"GET " + Root + "/permissions":                                        listApprovedCommands,
 		"GET " + Root + "/configurations/name/" + chargesSetting:              showChargesSetting,
 		"GET " + Root + "/savingsproducts":                                    listProducts,
 		"GET " + Root + "/savingsproducts/1":                                  showProduct,

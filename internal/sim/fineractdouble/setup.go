@@ -1,13 +1,18 @@
 package fineractdouble
 
-// This file serves what an administrator has set up: a user of the head office with every permission, no maker-checker, and one product.
+// This file serves what an administrator has set up: one product, maker-checker for some commands, and a user of the head office whose
+// permission ALL_FUNCTIONS bypasses it.
 
 func showUser(*call) answer {
 	return answer{200, map[string]any{"officeId": 1, "authenticated": true, "permissions": []string{"ALL_FUNCTIONS"}}}
 }
 
 func showMakerChecker(*call) answer {
-	return answer{200, map[string]any{"name": "maker-checker", "enabled": false}}
+	return answer{200, map[string]any{"name": "maker-checker", "enabled": true}}
+}
+
+func listApprovedCommands(*call) answer {
+	return answer{200, []map[string]any{{"code": "DEPOSIT_SAVINGSACCOUNT", "selected": true}, {"code": "CREATE_CLIENT", "selected": true}}}
 }
 
 // chargesSetting gives the charges at a disbursement its payment type. It is off in a new Fineract.
