@@ -60,9 +60,9 @@ func (m Mail) send(ctx context.Context, job sdk.Job[Email]) sdk.MaybeUnknown[Sen
 	err = client.Send(message)
 	var failed *mail.SendError
 	switch {
-	case err == nil:
+	case message.IsDelivered(): // The server has accepted it, even if the connection has failed afterwards.
 		return sdk.Done(Sent{Sent: "yes"})
-	case !errors.As(err, &failed) || failed.Reason == mail.ErrSMTPDataClose || failed.Reason == mail.ErrWriteContent:
+	case !errors.As(err, &failed), failed.Reason == mail.ErrWriteContent, failed.Reason == mail.ErrSMTPDataClose && failed.ErrorCode() == 0:
 		return sdk.Unknown[Sent](errors.New("the mail server's response was lost")) // all of it was sent, or may have been
 	case failed.Reason == mail.ErrSMTPRcptTo && !failed.IsTemp():
 		return sdk.Rejected[Sent](CodeAddressRefused, "the mail server rejected a recipient")
@@ -80,7 +80,10 @@ func (m Mail) Send(ctx context.Context, id string, e Email) error {
 	if err != nil {
 		return fmt.Errorf("the mail server's settings are wrong: %w", err)
 	}
-	return client.DialAndSendWithContext(ctx, message)
+	if err := client.DialAndSendWithContext(ctx, message); !message.IsDelivered() {
+		return err
+	}
+	return nil
 }
 
 // health connects to the mail server, signs in and leaves.

@@ -75,6 +75,8 @@ type mailServer struct {
 	net.Listener
 	refuse string // answer to RCPT
 	hangUp bool   // no answer to the message
+	// lastReply is a response to the message, after which the server closes the connection.
+	lastReply string
 
 	mu       sync.Mutex
 	messages []string
@@ -126,6 +128,10 @@ func (s *mailServer) talk(c net.Conn) {
 			if s.hangUp {
 				return
 			}
+			if s.lastReply != "" {
+				say(s.lastReply)
+				return
+			}
 			say("250 taken")
 		case word == "QUIT":
 			say("221 bye")
@@ -169,6 +175,21 @@ func TestALostAnswerOfAMailServerIsSaid(t *testing.T) {
 	s.hangUp = true
 	if end := perform(t, s.options(), notify.JobEmail, letter); end.State != "completed" || end.Variables != `{"sent":"unknown"}` || len(s.got()) != 1 {
 		t.Errorf("%+v, %d messages", end, len(s.got()))
+	}
+}
+
+func TestTheReplyToAnEmailCountsAlthoughTheServerThenCloses(t *testing.T) {
+	for reply, accepted := range map[string]bool{"250 queued": true, "451 4.7.1 later": false} {
+		s := newMailServer(t)
+		s.lastReply = reply
+		end := perform(t, s.options(), notify.JobEmail, letter)
+		if accepted && (end.Variables != `{"sent":"yes"}` || len(s.got()) != 1) || !accepted && end.State != "waiting" {
+			t.Errorf("%s: %+v after %d messages", reply, end, len(s.got()))
+		}
+		e := notify.Email{To: []string{"ann@example.com"}, Subject: "Work", Text: "It waits."}
+		if err := s.options().Mail.Send(t.Context(), "notice-1", e); (err == nil) != accepted {
+			t.Errorf("%s outside a task: %v", reply, err)
+		}
 	}
 }
 
