@@ -3,6 +3,7 @@ package ams_test
 import (
 	"context"
 	"errors"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"testing"
@@ -18,10 +19,7 @@ import (
 	"github.com/payhub/payhub/internal/payment/admitted"
 )
 
-// refusing is a transport that never gets a connection.
-type refusing struct{}
-
-func (refusing) RoundTrip(*http.Request) (*http.Response, error) {
+func refuse(context.Context, string, string) (net.Conn, error) {
 	return nil, errors.New("connection refused")
 }
 
@@ -33,7 +31,7 @@ func TestWhatCannotHaveReachedASystemIsNotSent(t *testing.T) {
 		w.WriteHeader(http.StatusServiceUnavailable)
 	}))
 	defer server.Close()
-	url, up, down := server.URL, server.Client(), &http.Client{Transport: refusing{}}
+	url, up, down := server.URL, server.Client(), &http.Client{Transport: &http.Transport{DialContext: refuse}}
 	oauth := &clientcredentials.Config{TokenURL: url + "/token", ClientID: "hub"}
 	must := func(system ams.System, err error) ams.System {
 		if err != nil {

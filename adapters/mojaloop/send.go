@@ -9,18 +9,16 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"net/http/httptrace"
 	"slices"
 	"strconv"
 	"strings"
-	"sync/atomic"
 	"time"
 
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
 	"github.com/payhub/payhub/adapters/mojaloop/iso20022"
 	"github.com/payhub/payhub/adapters/mojaloop/jws"
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/connectors/sdk/trace"
+	httpwire "github.com/payhub/payhub/internal/wire"
 )
 
 // message is what is sent to the hub.
@@ -90,8 +88,6 @@ func (p *Participant) send(ctx context.Context, m message) (delivery, error) {
 var errUnauthorized = errors.New("the hub does not accept our credentials (401)")
 
 func (p *Participant) sendOnce(ctx context.Context, m message, uri string, body []byte, key crypto.Signer) (delivery, error) {
-	var written atomic.Bool
-	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{WroteHeaders: func() { written.Store(true) }})
 	r, err := http.NewRequestWithContext(ctx, m.method, p.hub+uri, bytes.NewReader(body))
 	if err != nil {
 		return notSent, err
@@ -113,13 +109,12 @@ func (p *Participant) sendOnce(ctx context.Context, m message, uri string, body 
 			return notSent, err
 		}
 	}
-	answer, err := trace.Do(p.client, r)
+	answer, err := httpwire.Do(p.client, r)
 	switch {
-	case err == nil:
-	case written.Load():
-		return unknown, fmt.Errorf("%s %s: %w", m.method, m.resource, err)
-	default:
+	case httpwire.IsNotSent(err):
 		return notSent, fmt.Errorf("%s %s: %w", m.method, m.resource, err)
+	case err != nil:
+		return unknown, fmt.Errorf("%s %s: %w", m.method, m.resource, err)
 	}
 	defer answer.Body.Close()
 	text, _ := io.ReadAll(io.LimitReader(answer.Body, 1<<20)) // only to say why; the status is what counts

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"net/http"
 	"net/url"
 	"strings"
@@ -15,8 +14,8 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/connectors/sdk/limit"
-	"github.com/payhub/payhub/connectors/sdk/trace"
 	"github.com/payhub/payhub/internal/platform/providertext"
+	"github.com/payhub/payhub/internal/wire"
 )
 
 // Config says where a provider is and how a client shows who it is.
@@ -86,12 +85,11 @@ func (c *Client) call(ctx context.Context, method, path string, header http.Head
 	if err != nil {
 		return 0, fmt.Errorf("%w: %w", ErrNotSent, err)
 	}
-	response, err := trace.Do(c.http, request)
+	response, err := wire.Do(c.http, request)
+	if wire.IsNotSent(err) {
+		return 0, fmt.Errorf("%w: %w", ErrNotSent, err)
+	}
 	if err != nil {
-		var dialing *net.OpError
-		if errors.As(err, &dialing) && dialing.Op == "dial" {
-			return 0, fmt.Errorf("%w: %w", ErrNotSent, err)
-		}
 		return 0, err
 	}
 	defer func() { _ = response.Body.Close() }() // read to its end, or of no use

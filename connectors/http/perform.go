@@ -6,17 +6,16 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	nethttp "net/http"
 	"net/url"
 	"strconv"
-	"syscall"
 	"time"
 
 	"golang.org/x/net/http/httpguts"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/connectors/sdk/limit"
+	"github.com/payhub/payhub/internal/wire"
 )
 
 // CodeForbidden is the BPMN error of a request to a host that is not to be called.
@@ -47,7 +46,10 @@ func (c *caller) do(ctx context.Context, job sdk.Job[Request]) sdk.MaybeUnknown[
 	case err != nil:
 		return sdk.NotSent[output](err)
 	}
-	response, err := c.client.Do(r)
+	response, err := wire.Do(c.client, r)
+	if wire.IsNotSent(err) {
+		return sdk.NotSent[output](noResponse(withoutAddress(err)))
+	}
 	if err != nil {
 		return notAnswered(in, noResponse(withoutAddress(err)))
 	}
@@ -91,7 +93,6 @@ func (c *caller) prepare(ctx context.Context, in Request, key string) (r *nethtt
 	if err := c.authenticate(ctx, r, in.Authentication); err != nil {
 		return nil, sdk.NotSent[output](err)
 	}
-	sdk.SendOnce(r)
 	return r, nil
 }
 
@@ -144,11 +145,9 @@ func headerOf(in Request, key string) (nethttp.Header, error) {
 	return header, nil
 }
 
-// notAnswered says what is known when no answer came: a request that only reads is as good as not sent.
+// notAnswered is the outcome of a request that may have left, and has no usable response. One that only reads is as good as not sent.
 func notAnswered(in Request, err error) sdk.MaybeUnknown[output] {
-	var dial *net.OpError
-	switch {
-	case sdk.IsBusy(err), errors.Is(err, syscall.ECONNREFUSED), errors.As(err, &dial) && dial.Op == "dial", !in.changes():
+	if !in.changes() {
 		return sdk.NotSent[output](err)
 	}
 	return sdk.Unknown[output](err)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/connectors/sdk/limit"
+	"github.com/payhub/payhub/internal/wire"
 )
 
 var errNoTrace = errors.New("the service has no record of the request")
@@ -132,7 +133,7 @@ func (c *caller) ask(ctx context.Context, job sdk.Job[Request]) sdk.MaybeUnknown
 
 // inquire sends a repeat or a status request. A service that wants to be left alone for a while is *sdk.Busy.
 func (c *caller) inquire(r *nethttp.Request) (*nethttp.Response, error) {
-	response, err := c.client.Do(r)
+	response, err := wire.Do(c.client, r)
 	if err != nil {
 		return nil, withoutAddress(err)
 	}

@@ -69,7 +69,7 @@ func copyHeads(t *nethttp.Transport) {
 		defer cancel()
 		if err := secured.HandshakeContext(ctx); err != nil {
 			conn.Close()
-			return nil, &net.OpError{Op: "dial", Net: network, Err: err} // nothing has been sent
+			return nil, err
 		}
 		return &copyingConn{Conn: secured}, nil
 	}

@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"net/http"
 	"net/url"
 	"strconv"
@@ -20,9 +19,9 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/connectors/sdk/limit"
-	"github.com/payhub/payhub/connectors/sdk/trace"
 	"github.com/payhub/payhub/internal/platform/oauth"
 	"github.com/payhub/payhub/internal/platform/providertext"
+	"github.com/payhub/payhub/internal/wire"
 )
 
 // Config says where M-PESA is and who asks.
@@ -154,12 +153,11 @@ func (c *Client) postOnce(ctx context.Context, path string, body, into any) erro
 }
 
 func (c *Client) do(r *http.Request, into any) error {
-	response, err := trace.Do(c.http, r)
+	response, err := wire.Do(c.http, r)
+	if wire.IsNotSent(err) {
+		return fmt.Errorf("%w: %w", ErrNotSent, err)
+	}
 	if err != nil {
-		var dialing *net.OpError
-		if errors.As(err, &dialing) && dialing.Op == "dial" {
-			return fmt.Errorf("%w: %w", ErrNotSent, err)
-		}
 		return err
 	}
 	defer func() { _ = response.Body.Close() }() // read to its end, or of no use

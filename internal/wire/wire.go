@@ -1,22 +1,17 @@
-// Package wire calls account systems over HTTP and says, of a call that failed, whether it can have reached the system.
+// Package wire makes the HTTP requests of connectors, rails and adapters. It alone decides whether a failed request may have left.
 package wire
 
 import (
 	"bytes"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"net/http"
-	"net/http/httptrace"
 	"strings"
-	"sync/atomic"
 	"time"
 
-	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/connectors/sdk/limit"
-	"github.com/payhub/payhub/connectors/sdk/trace"
 	"github.com/payhub/payhub/flows/contract/money"
 )
 
@@ -41,20 +36,10 @@ type Reply struct {
 	Body   []byte
 }
 
-// NotSent marks the error of a call that provably did not reach the system, or that it turned away for now (429: the cause is
-// *sdk.Busy). It says nothing about earlier calls. Every other error leaves that open.
-type NotSent struct{ Cause error }
-
-// Error gives the cause.
-func (e NotSent) Error() string { return e.Cause.Error() }
-
-// Unwrap gives the cause.
-func (e NotSent) Unwrap() error { return e.Cause }
-
 // mostBytes bounds an answer that is kept in memory.
 const mostBytes = 16 << 20
 
-// Call sends a request. It has been sent as soon as there was a connection for it: until then nothing of it left this machine.
+// Call sends a JSON request with [Do], and reads the response.
 func Call(ctx context.Context, client *http.Client, request Request) (Reply, error) {
 	var body io.Reader
 	if request.Body != nil {
@@ -64,9 +49,7 @@ func Call(ctx context.Context, client *http.Client, request Request) (Reply, err
 		}
 		body = bytes.NewReader(append(text, strings.Repeat(" ", request.Padding)...))
 	}
-	var connected atomic.Bool
-	traced := httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { connected.Store(true) }})
-	r, err := http.NewRequestWithContext(traced, request.Method, request.URL, body)
+	r, err := http.NewRequestWithContext(ctx, request.Method, request.URL, body)
 	if err != nil {
 		return Reply{}, NotSent{err}
 	}
@@ -77,12 +60,8 @@ func Call(ctx context.Context, client *http.Client, request Request) (Reply, err
 		r.Header.Set("Content-Type", "application/json")
 	}
 	r.Header.Set("Accept", "application/json")
-	sdk.SendOnce(r)
-	answer, err := trace.Do(client, r)
+	answer, err := Do(client, r)
 	if err != nil {
-		if !connected.Load() {
-			return Reply{}, NotSent{err}
-		}
 		return Reply{}, err
 	}
 	defer func() { _ = answer.Body.Close() }() // the error of reading is what counts
@@ -112,9 +91,6 @@ func (r Request) read(answer *http.Response) ([]byte, error) {
 	}
 	return text, err
 }
-
-// IsNotSent says whether an error of Call is one of a call that did not reach the system.
-func IsNotSent(err error) bool { return errors.As(err, &NotSent{}) }
 
 // Wait waits a moment before a call is repeated, false when the caller gives up first.
 func Wait(ctx context.Context, pause time.Duration) bool {

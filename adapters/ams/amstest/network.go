@@ -122,6 +122,9 @@ func (n *Network) Around(base http.RoundTripper, changes func(*http.Request) boo
 		}
 		switch n.take() {
 		case FaultCutBefore:
+			if trace := httptrace.ContextClientTrace(r.Context()); trace != nil && trace.GetConn != nil {
+				trace.GetConn(r.URL.Host) // A real transport reports its attempt to connect.
+			}
 			return nil, errors.Join(errCut, closeBody(r))
 		case FaultCutAfter:
 			answer, err := base.RoundTrip(r)

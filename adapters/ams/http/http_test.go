@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
-	"net/http/httptrace"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -22,15 +21,12 @@ import (
 	"github.com/payhub/payhub/internal/testkit"
 )
 
-// direct calls a handler without a socket, and reports a connection as a real transport does.
+// direct calls a handler without a socket.
 type direct http.HandlerFunc
 
 func (d direct) RoundTrip(r *http.Request) (*http.Response, error) {
 	if err := r.Context().Err(); err != nil {
 		return nil, err
-	}
-	if trace := httptrace.ContextClientTrace(r.Context()); trace != nil && trace.GotConn != nil {
-		trace.GotConn(httptrace.GotConnInfo{})
 	}
 	w := httptest.NewRecorder()
 	d(w, r.Clone(r.Context()))

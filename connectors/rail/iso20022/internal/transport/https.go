@@ -9,15 +9,14 @@ import (
 	"io"
 	"net"
 	"net/http"
-	"net/http/httptrace"
 	"net/url"
 	"strings"
-	"sync/atomic"
 
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/connectors/rail/internal/scalar"
 	"github.com/payhub/payhub/connectors/sdk/limit"
 	"github.com/payhub/payhub/internal/platform/oauth"
+	"github.com/payhub/payhub/internal/wire"
 )
 
 const (
@@ -64,8 +63,6 @@ func (h *HTTPS) Close() error { return nil }
 
 // Upload posts the file. HTTP's status never rejects a payout: only a pain.002 does.
 func (h *HTTPS) Upload(ctx context.Context, file rail.File) (result rail.Result, body []byte) {
-	var connected atomic.Bool
-	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { connected.Store(true) }})
 	err := h.call(ctx, h.UploadPath, &file, func(response *http.Response) error {
 		body, _ = readFile(response.Body) // The status is what counts, and a partial body is unreadable.
 		status := response.StatusCode
@@ -82,7 +79,7 @@ func (h *HTTPS) Upload(ctx context.Context, file rail.File) (result rail.Result,
 	}
 	result.Reason = "the upload failed: " + err.Error()
 	switch {
-	case connected.Load():
+	case !wire.IsNotSent(err):
 	case errors.Is(err, limit.ErrRate), errors.Is(err, limit.ErrBulkhead):
 		result.State, result.Busy = rail.NotSent, true
 	default:
@@ -161,7 +158,7 @@ func (h *HTTPS) call(ctx context.Context, path string, file *rail.File, read fun
 	}
 	request, err := http.NewRequestWithContext(ctx, method, strings.TrimSuffix(h.URL, "/")+path, body)
 	if err != nil {
-		return errors.New("url and the path do not form an address")
+		return wire.NotSent{Cause: errors.New("url and the path do not form an address")}
 	}
 	if file != nil {
 		request.Header.Set("Content-Type", file.MediaType)
@@ -169,11 +166,15 @@ func (h *HTTPS) call(ctx context.Context, path string, file *rail.File, read fun
 	}
 	token, err := h.authorize(request)
 	if err != nil {
-		return err
+		return wire.NotSent{Cause: err}
 	}
-	response, err := h.Client.Do(request)
+	response, err := wire.Do(h.Client, request)
+	notSent := wire.IsNotSent(err)
 	if failure := (*url.Error)(nil); errors.As(err, &failure) {
 		err = failure.Err
+	}
+	if notSent {
+		return wire.NotSent{Cause: withoutAddress(err)}
 	}
 	if err != nil {
 		return withoutAddress(err)
@@ -188,11 +189,7 @@ func (h *HTTPS) call(ctx context.Context, path string, file *rail.File, read fun
 func (h *HTTPS) authorize(request *http.Request) (token string, _ error) {
 	token = h.Token
 	if h.Tokens != nil {
-		// The request's context would report the token's connection as that of an upload.
-		ctx, cancel := context.WithCancel(context.Background())
-		defer cancel()
-		defer context.AfterFunc(request.Context(), cancel)()
-		granted, err := h.Tokens.Token(ctx)
+		granted, err := h.Tokens.Token(request.Context())
 		if err != nil {
 			return "", errors.New("no OAuth token could be obtained")
 		}
