@@ -32,7 +32,9 @@ func TestMPESAPaysTillsAndPaybills(t *testing.T) {
 		for i, paid := range provider.Transactions() {
 			sent = append(sent, paid.Kind+" "+paid.Phone)
 			statement += fmt.Sprintf("%s,Business Pay Bill to %s,Completed,,-100.00\n", paid.Receipt, paid.Phone)
-			statement += fmt.Sprintf("%s,Business Pay Bill Charge,Completed,,-2.00\n", paid.Receipt)
+			if paid.Kind == "BusinessPayBill" {
+				statement += fmt.Sprintf("%s,Business Pay Bill Charge,Completed,,-2.00\n", paid.Receipt)
+			}
 			if i == 1 && paid.Account != "ACC#1/4" {
 				t.Errorf("the paybill got the account %q", paid.Account)
 			}

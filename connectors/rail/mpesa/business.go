@@ -3,8 +3,10 @@ package mpesa
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"regexp"
 	"strconv"
+	"strings"
 
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/flows/contract"
@@ -61,4 +63,24 @@ func ofBusiness(op rail.Operation, failed rail.Result) rail.Result {
 		return rejected(contract.CodeOther, failed.Reason+", or the payee's shortcode does not take this payment")
 	}
 	return failed
+}
+
+// withCharge adds the charge of a payment to a business, which is a bare amount or has the form name|KES|amount. A till has none.
+// An invalid charge holds up no outcome, because charges are posted to no account.
+func withCharge(op rail.Operation, message result, done rail.Result) rail.Result {
+	text := message.parameter("DebitPartyCharges")
+	if text == "" || !paysBusiness(op) {
+		return done
+	}
+	amount := text
+	if fields := strings.Split(text, "|"); len(fields) == 3 && fields[1] == "KES" {
+		amount = fields[2]
+	}
+	charge, err := shillings(amount)
+	if err != nil || charge.Minor < 0 {
+		done.Reason = cmp.Or(done.Reason, fmt.Sprintf("the charge %.64q is left out, because it is not one amount of KES", text))
+		return done
+	}
+	done.Charge = charge
+	return done
 }

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"net/http"
 	"regexp"
-	"strconv"
 	"strings"
 	"time"
 
@@ -148,63 +147,6 @@ var nairobi = time.FixedZone("EAT", 3*60*60)
 func inNairobi(layout, text string) time.Time {
 	at, _ := time.ParseInLocation(layout, text, nairobi)
 	return at
-}
-
-// Received implements rail.Recoverer. A row that cannot be read is an error, and the other rows are returned with it.
-func (r *Rail) Received(ctx context.Context, from, to time.Time) ([]rail.Incoming, error) {
-	if r.pullFrom.IsZero() || !to.After(r.pullFrom) {
-		return nil, nil
-	}
-	if from.Before(r.pullFrom) { // another system has credited the earlier payments
-		from = r.pullFrom
-	}
-	var payments []rail.Incoming
-	var errs []error
-	seen := map[scalar.Text]bool{}
-	for offset := 0; ; {
-		rows, err := r.pull(ctx, from, to, offset)
-		before := len(seen)
-		for _, row := range rows {
-			if seen[row.TransactionID] {
-				continue
-			}
-			seen[row.TransactionID] = true
-			payment, err := incoming(row.TransactionID, row.MSISDN, row.BillReference, row.Amount)
-			if err == nil {
-				// The time ends with Z, although the periods of pulls are local. If it is UTC after all, the money only looks older.
-				payment.PaidAt = inNairobi("2006-01-02T15:04:05", strings.TrimSuffix(string(row.TrxDate), "Z"))
-				payments = append(payments, payment)
-			}
-			errs = append(errs, err)
-		}
-		if err != nil || len(seen) == before {
-			return payments, errors.Join(append(errs, err)...)
-		}
-		offset += len(rows)
-	}
-}
-
-type pulledRow struct{ TransactionID, MSISDN, BillReference, Amount, TrxDate scalar.Text }
-
-func (r *Rail) pull(ctx context.Context, from, to time.Time, offset int) (rows []pulledRow, err error) {
-	var page struct {
-		ResponseCode, ResponseMessage scalar.Text
-		Response                      [][]pulledRow
-	}
-	err = r.client.Post(limit.Patient(ctx), "/pulltransactions/v1/query", map[string]string{
-		"ShortCode": r.settings.Shortcode, "OffSetValue": strconv.Itoa(offset),
-		"StartDate": from.In(nairobi).Format(time.DateTime), "EndDate": to.In(nairobi).Format(time.DateTime),
-	}, &page)
-	if err != nil {
-		return nil, errors.New(failure(err).Reason)
-	}
-	if page.ResponseCode != "1000" && page.ResponseCode != "1001" { // 1001 has no rows
-		return nil, unlistedResponse(page.ResponseCode, page.ResponseMessage)
-	}
-	for _, list := range page.Response {
-		rows = append(rows, list...)
-	}
-	return rows, nil
 }
 
 // Balance implements rail.BalanceReader.

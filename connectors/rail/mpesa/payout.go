@@ -186,11 +186,7 @@ func (r *Rail) readPayout(op rail.Operation, request *http.Request, body []byte)
 		return rail.Result{Reason: "the callback is about another payout"}
 	case code == "0":
 		receipt := cmp.Or(message.parameter("TransactionReceipt"), message.Result.TransactionID)
-		done := paid(op, receipt, cmp.Or(message.parameter("TransactionAmount"), message.parameter("Amount")))
-		if charge, err := shillings(message.parameter("DebitPartyCharges")); err == nil && paysBusiness(op) { // It is empty without a charge.
-			done.Charge = charge
-		}
-		return done
+		return withCharge(op, message, paid(op, receipt, cmp.Or(message.parameter("TransactionAmount"), message.parameter("Amount"))))
 	case code == "R000001":
 		reason := message.explain("M-PESA has reversed the receipt before, perhaps on a request from its portal")
 		return rail.Result{State: rail.Mismatch, Reason: reason}
@@ -214,7 +210,7 @@ func readStatus(op rail.Operation, message result) rail.Result {
 		return rail.Result{State: rail.Pending, Halted: true, Reason: message.explain(payoutResults[code].Reason)}
 	case code != "0" || !ours:
 	case status == "Completed":
-		return paid(op, message.parameter("ReceiptNo"), message.parameter("Amount"))
+		return withCharge(op, message, paid(op, message.parameter("ReceiptNo"), message.parameter("Amount")))
 	case status == "Reversed" && !isReversal(op):
 		return rail.Result{
 			State: rail.Returned, ProviderReference: message.parameter("ReceiptNo"),

@@ -42,6 +42,8 @@ type Simulator struct {
 	Customer Customer
 	// SingleToken makes each new access token invalidate the previous one, as Daraja does for the tokens of one app.
 	SingleToken bool
+	// OffsetCountsPages makes the offset of a pull count pages, as it has been seen to in production. Daraja documents rows.
+	OffsetCountsPages bool
 
 	tokens  atomic.Int64 // the number of the valid token
 	mux     *http.ServeMux

@@ -132,7 +132,7 @@ func (s *Simulator) status(f fields) (int, any) {
 		credited = f.text("PartyA")
 	}
 	return s.answer(f, "0", object{
-		"CreditPartyName":   credited + " - Simulated",
+		"CreditPartyName": credited + " - Simulated", "DebitPartyCharges": t.debitPartyCharges(),
 		"TransactionStatus": status, "ReceiptNo": t.Receipt, "Amount": t.Shillings, "OriginatorConversationID": t.ID,
 	})
 }
@@ -188,6 +188,8 @@ func (s *Simulator) PayBill(phone, account string, shillings int64, validate boo
 
 var nairobi = time.FixedZone("EAT", 3*60*60)
 
+const pageSize = 3
+
 // pull lists what customers have paid in a period. Its first pages are small, so that a few payments need several.
 func (s *Simulator) pull(f fields) (int, any) {
 	from, badStart := time.ParseInLocation(time.DateTime, f.text("StartDate"), nairobi)
@@ -208,8 +210,12 @@ func (s *Simulator) pull(f fields) (int, any) {
 		}
 	}
 	offset, err := strconv.Atoi(f.text("OffSetValue"))
+	end := 2*offset + pageSize
+	if s.OffsetCountsPages {
+		offset, end = offset*pageSize, (offset+1)*pageSize
+	}
 	if err != nil || offset < 0 || offset >= len(rows) {
 		return http.StatusOK, object{"ResponseCode": "1001"}
 	}
-	return http.StatusOK, object{"ResponseCode": "1000", "Response": [][]object{rows[offset:min(2*offset+3, len(rows))]}}
+	return http.StatusOK, object{"ResponseCode": "1000", "TotalRecords": len(rows), "Response": [][]object{rows[offset:min(end, len(rows))]}}
 }
