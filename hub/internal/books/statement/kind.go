@@ -15,7 +15,8 @@ var (
 	bankInterest = regexp.MustCompile(`^((credit|debit) )?interest( (paid|earned|charged))?$`)
 	bankSweep    = regexp.MustCompile(`^(sweep|own account transfer|(settlement )?funds (in|out))$`)
 	mpesaCharge  = regexp.MustCompile(`^[a-z0-9 ]{0,40} charge$`)
-	mpesaSweep   = regexp.MustCompile(`^organi[sz]ation (settle|withdrawal|deposit|transfer from)|^(utility|mmf|working) account to `)
+	mpesaSweep   = regexp.MustCompile(`^organi[sz]ation (settle|withdrawal|deposit|transfer from)|^(utility|mmf|working) account to |` +
+		`^(business|funds) transfer from (utility|mmf|working) account to (utility|mmf|working) account\b`)
 	reversalWord = regexp.MustCompile(`^reversal\b|\breversal$`)
 )
 

@@ -146,7 +146,20 @@ func (c columns) complete() bool {
 	return named && (c.has("amount") || c.has("debit") || c.has("credit"))
 }
 
-var headingCurrency = regexp.MustCompile(`^(.+?)[ (\[]+([A-Z]{3})[)\]]?$`)
+var headingCurrency = regexp.MustCompile(`^(.+?)[ (\[]+([A-Z]{3}|(?i:kshs?))[)\]]?$`)
+
+// splitHeading returns the folded name and the currency of a heading such as "Paid In (KES)", or else two empty strings.
+func splitHeading(cell string) (name, currency string) {
+	m := headingCurrency.FindStringSubmatch(cell)
+	switch {
+	case m == nil:
+	case isCurrency(m[2]):
+		return fold(m[1]), m[2]
+	case lower(m[2]) == "ksh", lower(m[2]) == "kshs": // M-PESA writes the Kenyan shilling so.
+		return fold(m[1]), "KES"
+	}
+	return "", ""
+}
 
 // locate finds the columns among the cells of a row. A heading of the layout replaces the usual ones.
 func (l Layout) locate(cells []string) columns {
@@ -154,8 +167,8 @@ func (l Layout) locate(cells []string) columns {
 	folded, bare := make([]string, len(cells)), make([]string, len(cells))
 	for i, cell := range cells {
 		folded[i] = fold(cell)
-		if m := headingCurrency.FindStringSubmatch(cell); m != nil && isCurrency(m[2]) {
-			bare[i], c.currency = fold(m[1]), m[2]
+		if name, currency := splitHeading(cell); currency != "" {
+			bare[i], c.currency = name, currency
 		}
 	}
 	for name, usual := range headings {

@@ -87,7 +87,10 @@ var (
 // formatOf recognises a provider's table by its headings.
 func formatOf(cells []string) Format {
 	has := func(heading string) bool {
-		return slices.ContainsFunc(cells, func(cell string) bool { return fold(cell) == heading })
+		return slices.ContainsFunc(cells, func(cell string) bool {
+			name, _ := splitHeading(cell)
+			return fold(cell) == heading || name == heading
+		})
 	}
 	hasSchemeColumn := has("sentamount") || has("fundsin") || has("payerfspid")
 	switch {

@@ -76,6 +76,19 @@ func TestProvidersFilesAreReadWithoutOptions(t *testing.T) {
 	}
 }
 
+func TestMPESAsTransfersBetweenOwnAccountsAreSweeps(t *testing.T) {
+	const rows = "Q1,Business Transfer from MMF Account to Utility Account via web by ann,Completed,500.00,\n" +
+		"Q2,Funds Transfer from Utility Account to Working Account,Completed,,-200.00\n" +
+		"Q3,Funds Transfer from 254700000000 - Ann,Completed,10.00,\n"
+	const want = "Q1 500.00 KES sweep; Q2 -200.00 KES sweep; Q3 10.00 KES"
+	for _, suffix := range []string{"", " (KSHs)", " (Ksh)", " (KES)"} {
+		header := fmt.Sprintf("Receipt No.,Details,Transaction Status,Paid In%s,Withdrawn%[1]s\n", suffix)
+		if got := read(header+rows, Options{}); got != want {
+			t.Errorf("with %q the rows are read as %q, want %q", header, got, want)
+		}
+	}
+}
+
 func TestTotalsAndBalancesAreCheckedAgainstTheRows(t *testing.T) {
 	for _, c := range []struct{ file, old, changed, want string }{
 		{"mpesa.csv", `Opening Balance:,"100.00"`, `Opening Balance:,"90.00"`, "line 4: opening balance 90.00, not 100.00"},
