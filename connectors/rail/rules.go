@@ -13,10 +13,10 @@ import (
 	"github.com/payhub/payhub/flows/contract/money"
 )
 
-// RuleDeclarer is a Rail that knows which parties and amounts its provider rejects. payhub uses that to check a payment without
-// starting it. It still sends an operation that breaks a rule, so Send has to reject that.
+// RuleDeclarer is a Rail that knows which parties and amounts its provider rejects. payhub sends it no operation that breaks
+// a rule: the payment takes another rail, or is rejected before any hold. The refund of a whole receipt is exempt.
 type RuleDeclarer interface {
-	// Rules is called for each check, so it should not call the provider each time.
+	// Rules is called for each payment, so it should not call the provider each time.
 	Rules(ctx context.Context) (Rules, error)
 }
 

@@ -191,8 +191,8 @@ func TestAnOrderIsCheckedWithoutBeingStarted(t *testing.T) {
 				t.Errorf("got %d %s, want %s", a.Status, a.Body, c.want)
 			}
 		}
-		// A released route still leaves the rules to the rail, and a member that is null does not change the request.
-		first := green.withKey("k").payment("POST /payments", v1Order(greenParty, walletParty, "10.50", ""), "COMMITTED")
+		// A creation is accepted and then aborted by the rules, and a member that is null does not change the request.
+		first := green.withKey("k").payment("POST /payments", v1Order(greenParty, walletParty, "10.50", ""), "ABORTED")
 		const nulls = `,"expiresAt":null,"metadata":{"a":null}`
 		green.withKey("k").payment("POST /payments", v1Order(greenParty, walletParty, "10.50", nulls), first.ID)
 		green.expectList("", first.ID)

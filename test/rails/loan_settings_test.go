@@ -66,13 +66,13 @@ func TestTheCentsOfALoanGoToTheDeclaredAccount(t *testing.T) {
 
 		// Only a loan's payout on that rail is rounded.
 		l.pay(l.approve(withCents), accountParty("savings"), "98.40", "COMMITTED")
-		l.pay("savings", walletParty, "1.50", "COMMITTED")
+		l.pay("savings", walletParty, "1.50", "ABORTED", "must be a multiple of 1.00 USD")
 		var sent []string
 		orders, _ := l.adapter.seen()
 		for _, o := range orders {
 			sent = append(sent, o.Amount.Amount)
 		}
-		if want := []string{"98.00", "98.00", "1.50"}; !slices.Equal(sent, want) {
+		if want := []string{"98.00", "98.00"}; !slices.Equal(sent, want) {
 			t.Errorf("the rail got %v, want %v", sent, want)
 		}
 	})
@@ -82,7 +82,7 @@ func TestALoanWithCentsIsNotDisbursedWithoutAnAccountForThem(t *testing.T) {
 	withLenderOf(t, setup{can: wholeDollars}, "", func(l *lender) {
 		l.beforeUndo.Store(new(func() { t.Error("the loan was disbursed") }))
 		loan := l.approve(withCents)
-		l.pay(loan, walletParty, "98.40", "ABORTED", "pays only multiples of 1.00 USD", "loanCentsAccounts")
+		l.pay(loan, walletParty, "98.40", "ABORTED", "must be a multiple of 1.00 USD", "loanCentsAccounts")
 		l.expect(loan, 0, 0)
 		l.pay(l.approve(""), walletParty, "98", "COMMITTED")
 		l.expectSends(1)

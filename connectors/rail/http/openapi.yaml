@@ -468,8 +468,8 @@ components:
         rules:
           type: object
           description: >-
-            The parties and amounts that the provider accepts, by the kind of operation. payhub applies them when a caller checks a
-            payment. It still sends an operation that breaks one. An absent or empty list allows everything.
+            The parties and amounts that the provider accepts, by the kind of operation. payhub sends no operation that breaks
+            one, except the refund of a whole receipt. An absent or empty list allows everything.
           additionalProperties: {$ref: "#/components/schemas/Rules"}
         issuer:
           type: string

@@ -34,7 +34,8 @@ func (u unsent) couldBeSent(ctx context.Context) bool {
 	case u.leftRecently(), u.shortage(ctx) != nil, u.at.payoutsPaused(ctx):
 		return false
 	}
-	return checkFit(ctx, u.delivery, u.payment.Leg(u.o.Leg), u.o.Rail) == railFits
+	l := u.payment.Leg(u.o.Leg)
+	return checkFit(ctx, u.delivery, l, u.o.Rail) == railFits && checkRules(ctx, u.delivery, l, u.o.Rail) == railFits
 }
 
 func (u unsent) leftRecently() bool {

@@ -3,7 +3,6 @@ package executor
 import (
 	"cmp"
 	"context"
-	"fmt"
 
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/flows/contract/money"
@@ -43,26 +42,6 @@ func roundDisbursement(ctx context.Context, d *delivery, lookup *payment.Lookup)
 	}
 	lookup.Legs[payment.PayeeLeg] = found
 	return nil
-}
-
-// whyNoRailPays returns why a loan must not be disbursed, or "". It is checked this late because a fee or a split may still take the
-// cents after the first lookup.
-func whyNoRailPays(ctx context.Context, d *delivery, o *payment.Operation) (reason string) {
-	p := d.payment
-	disburses := o.Kind == payment.Hold && payment.LegOf(p, o).Disbursement
-	if !disburses || !o.FirstSentBy(d.Step) || p.MustComplete() || !paysOnRailInOwnCurrency(p) {
-		return ""
-	}
-	payee := p.Leg(payment.PayeeLeg)
-	for _, id := range append([]string{payee.Rail}, p.Terms.Route...) {
-		unit, _ := payoutUnit(ctx, d, id) // Without its rules, the rail decides, and the disbursement is undone.
-		if !unit.IsPositive() || payee.Amount.Minor%unit.Minor == 0 {
-			return ""
-		}
-		const text = "the rail %s pays only multiples of %s, and the loan's payout is %s: name an account for the rest in loanCentsAccounts"
-		reason = cmp.Or(reason, fmt.Sprintf(text, id, unit, payee.Amount))
-	}
-	return reason
 }
 
 func paysOnRailInOwnCurrency(p *payment.Payment) bool {

@@ -65,6 +65,9 @@ func (u unsent) gather(ctx context.Context) *payment.Result {
 	if err := u.at.checkMove(ctx); err != nil {
 		return u.waitForPlace(ctx, gate.Wait{Reason: err.Error()})
 	}
+	if news, passed := u.checkRulesOfMember(ctx); !passed {
+		return news
+	}
 	rechecks := o.Member.Gathering == "" && payment.NeedsRecheck(u.payment, o, u.Now)
 	if rechecks {
 		if news, passed := u.recheck(ctx); !passed {

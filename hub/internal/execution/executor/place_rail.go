@@ -59,6 +59,9 @@ func (r railPlace) find(ctx context.Context, l *payment.Leg, stage rail.Stage) l
 	if fit := checkFit(call, r.delivery, l, l.Rail); fit != railFits {
 		return lookedUp{Result: fit}
 	}
+	if fit := checkRulesInLookup(call, r.delivery, l); fit != railFits {
+		return lookedUp{Result: fit}
+	}
 	if quoter, quotes := r.rail.(rail.Quoter); quotes && can.Quotes {
 		return r.quote(ctx, quoter, l, stage)
 	}
@@ -131,6 +134,9 @@ func (r railPlace) send(ctx context.Context, o *payment.Operation, deadline time
 		if fit := checkFit(ctx, r.delivery, l, o.Rail); fit != railFits {
 			return rail.Result{State: rail.NotSent, Scope: rail.ScopeOperation, Reason: fit.Reason}
 		}
+	}
+	if fit := checkRulesInSend(ctx, r.delivery, o); fit != railFits {
+		return fit
 	}
 	answer := r.rail.Send(ctx, r.operation(ctx, o, deadline))
 	if answer.State == rail.None { // only a query can say that

@@ -264,8 +264,8 @@ func (s systemPlace) send(ctx context.Context, o *payment.Operation, deadline ti
 	if target := s.payment.Operation(o.Target); target != nil && target.ReversesPosting() {
 		return repayByHand
 	}
-	if reason := whyNoRailPays(ctx, s.delivery, o); reason != "" {
-		return misfit("%s", reason)
+	if fit := checkPayable(ctx, s.delivery, o); fit != railFits {
+		return fit
 	}
 	if o.Kind == payment.Post || o.Kind == payment.Transfer {
 		ctx = ams.WithProviderReceipt(ctx, payment.ProviderReceiptOf(s.payment))

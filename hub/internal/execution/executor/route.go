@@ -21,7 +21,7 @@ func (d *delivery) lookUp(ctx context.Context, l payment.Leg) lookedUp {
 	}
 	last := lookedUp{Result: rail.Result{State: rail.Rejected}}
 	payout := gate.Call{Effect: gate.Begin, Kind: string(payment.Payout), Amount: l.Amount}
-	for _, l.Rail = range d.payment.Terms.Route {
+	for _, l.Rail = range fittingFirst(ctx, d, &l) {
 		earlierMayRecover := last.State != rail.Rejected
 		if earlierMayRecover && d.gateOf(l.Place).Hinders(payout) { // no money is held while the lookup waits
 			continue

@@ -20,7 +20,7 @@ type Plan struct {
 }
 
 // Check validates, authorises and routes an order as [Service.Submit] does, and starts nothing. It also applies the rules that the
-// order's first rail declares. Submit leaves those to the rail, because released routes accept such an order and then abort it.
+// order's first rail declares. Submit leaves those to the executor, because released routes accept such an order and then abort it.
 func (s *Service) Check(ctx context.Context, o Order) (Plan, error) {
 	o, err := s.resolved(ctx, o)
 	if err != nil {
