@@ -119,14 +119,14 @@ func testPythonExamples(a adapters) {
 	const python = "../rail/.venv/bin/python "
 	proxy := a.freeAddress()
 	bank := a.start("bulk-rail", python+"-m uvicorn mock_bank:app --port 0")
-	a.passesRailKit(a.start("bulk-rail", python+"adapter.py", "BANK_URL=http://"+proxy, "BANK_KEY=k").url, "25 passed, 0 failed",
+	a.passesRailKit(a.start("bulk-rail", python+"adapter.py", "BANK_URL=http://"+proxy, "BANK_KEY=k").url, "29 passed, 0 failed",
 		"--provider", "http://"+bank.address, "--proxy", proxy, "--provider-unit", "major")
 	airtel := a.start("airtel-money", python+"fake_airtel.py")
 	adapter := a.start("airtel-money", python+"adapter.py", "AIRTEL_URL=http://"+airtel.address,
 		"AIRTEL_COUNTRY=ZM", "AIRTEL_CURRENCY=ZMW", "AIRTEL_DIAL_CODE=999",
 		"AIRTEL_CLIENT_ID=i", "AIRTEL_CLIENT_SECRET=s", "AIRTEL_ENCRYPTED_PIN=p")
 	// It is only polled, is not idempotent and takes no incoming payments.
-	a.passesRailKit(adapter.url, "26 passed, 0 failed", "--currency", "ZMW", "--listen", "")
+	a.passesRailKit(adapter.url, "22 passed, 0 failed", "--currency", "ZMW", "--listen", "")
 }
 
 // passesKit runs a kit with the hub's certificate and token.
@@ -156,13 +156,17 @@ func (a adapters) freeAddress() string {
 	return address
 }
 
-// passesOwnTest runs a scaffold's script, which puts the kit's proxy before the provider.
-func (a adapters) passesOwnTest(folder string, want ...string) {
-	environment := []string{quickJVM, "PAYHUB=" + executable.Path(a.T)}
+// runOwnTest runs a scaffold's script, which puts the kit's proxy before the provider.
+func (a adapters) runOwnTest(folder string, environment []string, flags ...string) (string, error) {
+	environment = append(environment, quickJVM, "PAYHUB="+executable.Path(a.T))
 	for _, name := range []string{"ADAPTER", "HUB", "WEBHOOK", "PROXY", "SAMPLE"} {
 		environment = append(environment, name+"="+a.freeAddress())
 	}
-	out, err := run(a.T, filepath.Join(a.dir, folder), environment, "sh", "kit.sh", "--timeout", "2m")
+	return run(a.T, filepath.Join(a.dir, folder), environment, "sh", append([]string{"kit.sh", "--timeout", "2m"}, flags...)...)
+}
+
+func (a adapters) passesOwnTest(folder string, want ...string) {
+	out, err := a.runOwnTest(folder, nil)
 	isMissing := func(part string) bool { return !strings.Contains(out, part) }
 	if err != nil || slices.ContainsFunc(want, isMissing) || strings.Contains(out, "--provider") {
 		a.Errorf("%s/kit.sh: %v, want %q\n%s", folder, err, want, out)
@@ -170,7 +174,7 @@ func (a adapters) passesOwnTest(folder string, want ...string) {
 }
 
 func (a adapters) testRail() {
-	a.passesOwnTest("rail", "81 passed, 0 failed", "SENT  37.00 USD as POST /transactions amount=37.00",
+	a.passesOwnTest("rail", "94 passed, 0 failed", "SENT  37.00 USD as POST /transactions amount=37.00",
 		"UNPROVEN  payout: a return is", "with --returned-party")
 }
 

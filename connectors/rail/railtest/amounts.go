@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/connectors/rail"
+	"github.com/payhub/payhub/flows/contract/money"
 )
 
 var amountRules = []rule{
@@ -64,23 +65,44 @@ func otherAmount(ctx context.Context, t trial) error {
 	return nil
 }
 
-// oddMinorUnits turns the default amount into 1.13, which is 112.99… cents in binary floating point.
-const oddMinorUnits = 13
+// awkwardAmounts adds minor units that a conversion may lose: a leading zero, a trailing zero, and those of the first amount that is
+// too small in binary floating point, as 1.13 is 112.99… cents.
+func awkwardAmounts(base money.Amount) []money.Amount {
+	unit := oneUnit(base.Currency)
+	plus := func(minor int64) money.Amount {
+		return money.Amount{Minor: base.Minor + minor, Currency: base.Currency}
+	}
+	isTruncated := func(minor int64) bool { return int64(float64(float64(minor)/float64(unit))*float64(unit)) != minor }
+	odd := int64(13)
+	for next := odd; next < 10*unit; next++ {
+		if isTruncated(base.Minor + next) {
+			odd = next
+			break
+		}
+	}
+	return []money.Amount{plus(odd), plus(5), plus(unit / 2)}
+}
 
-// exactAmount finds a rail that drops or rounds minor units. The provider then reports another amount, which is a mismatch.
+// exactAmount finds a rail that drops or rounds minor units. The audit sees that in the order, and the provider reports a mismatch.
 func exactAmount(ctx context.Context, t trial) error {
 	switch places, _ := t.Amount.Currency.Scale(); {
 	case places == 0:
 		return skip("the currency has no minor units")
-	case t.WithoutAmounts:
+	case t.WithoutAmounts && t.unobserved != nil:
 		return errNoAmounts
 	case t.Paid.ID == "":
 		return noParty("--party")
 	}
-	t.Amount.Minor += oddMinorUnits
-	op := t.operation(t.Paid)
-	_, err := t.settle(ctx, op, t.send(ctx, op))
-	return err
+	for _, t.Amount = range awkwardAmounts(t.Amount) {
+		if !t.allows(t.Amount) {
+			continue
+		}
+		op := t.operation(t.Paid)
+		if _, err := t.settle(ctx, op, t.send(ctx, op)); err != nil {
+			return err
+		}
+	}
+	return t.unobserved
 }
 
 // clockSkew is how far the provider's clock may be from the kit's.

@@ -5,10 +5,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"path"
 	"time"
 
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/platform/faultproxy"
 )
 
 var callbackRules = []rule{
@@ -38,6 +40,8 @@ const (
 	noCallback skip = "the provider did not call back, so payhub will only poll"
 	// callbackWait is how long the kit waits for the callback of an operation that has ended.
 	callbackWait = 5 * time.Second
+	// relayWait takes its place if the provider has not got the address, so that only the adapter can call it.
+	relayWait = 500 * time.Millisecond
 )
 
 func isFinal(r rail.Result) bool {
@@ -90,6 +94,10 @@ func (t trial) deliver(ctx context.Context, op rail.Operation, c callback) rail.
 // awaitCallback returns the first callback of an operation. If there is none, it has queried the operation until that has ended.
 func (t trial) awaitCallback(ctx context.Context, op rail.Operation, poll bool) (first callback, err error) {
 	var giveUp time.Time
+	wait, next := callbackWait, poller{hub: t.Hub}
+	if t.pattern != nil && !faultproxy.Contain(t.record.exchangesOf(op), path.Base(op.CallbackURL)) {
+		wait = relayWait
+	}
 	for ctx.Err() == nil && (giveUp.IsZero() || time.Now().Before(giveUp)) {
 		t.Hub.edit(op, func(in *inbox) {
 			if len(in.callbacks) > 0 {
@@ -99,9 +107,9 @@ func (t trial) awaitCallback(ctx context.Context, op rail.Operation, poll bool) 
 		if first.request != nil {
 			return first, nil
 		}
-		time.Sleep(pollEvery)
+		next.wait(ctx)
 		if giveUp.IsZero() && poll && isFinal(t.queryRail(ctx, op)) {
-			giveUp = time.Now().Add(callbackWait)
+			giveUp = time.Now().Add(wait)
 		}
 	}
 	return first, noCallback
@@ -209,7 +217,10 @@ func (t trial) notify(ctx context.Context, hubDown bool) (reported []rail.Incomi
 func reportsIncoming(ctx context.Context, t trial) error {
 	var first rail.Incoming
 	for i := range 2 {
-		reported, acknowledged, err := t.notify(ctx, false)
+		var reported []rail.Incoming
+		var acknowledged bool
+		var err error
+		seen := cmp.Or(t.Webhooks, &Proxy{}).During(faultproxy.Plan{}, func() { reported, acknowledged, err = t.notify(ctx, false) })
 		if err != nil {
 			return err
 		}
@@ -225,9 +236,21 @@ func reportsIncoming(ctx context.Context, t trial) error {
 			return fmt.Errorf("one notification was reported as %s and as %s, so it would be credited twice",
 				first.ProviderReference, in.ProviderReference)
 		}
+		if err := t.sameIncomingAmount(in, seen); err != nil {
+			return finding{err, unitHint}
+		}
 		first = in
 	}
 	return nil
+}
+
+// sameIncomingAmount compares a report with the provider's notification, if that has the amount's digits.
+func (t trial) sameIncomingAmount(in rail.Incoming, notification []faultproxy.Exchange) error {
+	shown, err := sought(in.Amount).Check(notification, faultproxy.Unit(t.Unit))
+	if err == nil || t.Unit == "" || errors.Is(err, faultproxy.ErrNoAmount) {
+		return nil
+	}
+	return fmt.Errorf("the notification %s, in %s units, was reported as %s", shown, t.Unit, in.Amount)
 }
 
 func keepsIncoming(ctx context.Context, t trial) error {

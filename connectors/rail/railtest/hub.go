@@ -34,6 +34,8 @@ type Hub struct {
 	// pushes are in the order of their arrival. invalidPush is why the latest one was rejected.
 	pushes      []rail.Push
 	invalidPush error
+	// changed is nil unless a check waits for news.
+	changed chan struct{}
 }
 
 // inbox has the callbacks of one operation.
@@ -87,6 +89,7 @@ func (h *Hub) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	defer h.mu.Unlock()
 	if in := h.inboxes[token]; in != nil {
 		in.callbacks = append(in.callbacks, callback{r.Clone(context.WithoutCancel(r.Context())), body})
+		h.announce()
 		return
 	}
 	w.WriteHeader(http.StatusNotFound)

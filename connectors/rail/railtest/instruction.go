@@ -20,6 +20,9 @@ var instructionRules = []rule{
 	{"the quoted charge is the one taken", "quote in the operation's currency, and return the same charge with done", quotedCharge},
 }
 
+// ownAccount is the tenant's side of each payment.
+const ownAccount = "kit-account"
+
 // withFields gives an operation an instruction with the subject's values and with some fields. Most checks send only those that the rail
 // requires, so a field that it needs and does not declare fails them.
 func (t trial) withFields(op rail.Operation, fields []rail.Field) rail.Operation {
@@ -33,7 +36,7 @@ func (t trial) withFields(op rail.Operation, fields []rail.Field) rail.Operation
 	op.Description = sample(rail.FieldDescription, "Conformance test")
 	in := contract.Instruction{
 		Kind: "payout", Description: op.Description, Purpose: sample(rail.FieldPurpose, "OTHR"), Attributes: t.Attributes,
-		Payer: contract.PartyDetails{Party: contract.Party{Type: "ACCOUNT_ID", ID: "kit"}, Name: "Conformance Kit"},
+		Payer: contract.PartyDetails{Party: contract.Party{Type: "ACCOUNT_ID", ID: ownAccount}, Name: "Conformance Kit"},
 		Payee: contract.PartyDetails{Party: op.Party, Name: op.Name, BankCode: op.BankCode},
 	}
 	if op.Kind == rail.Collect {

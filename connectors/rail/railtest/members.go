@@ -66,8 +66,7 @@ func (e *envelopes) open(r rail.SubmissionResult, op rail.Operation) rail.Result
 	return outcomeOf(r, op)
 }
 
-// send sends an operation in the way that the rail takes it.
-func (t trial) send(ctx context.Context, op rail.Operation) rail.Result {
+func (t trial) sendUnrecorded(ctx context.Context, op rail.Operation) rail.Result {
 	if t.envelopes == nil {
 		return t.Rail.Send(ctx, op)
 	}
@@ -81,8 +80,7 @@ func (t trial) send(ctx context.Context, op rail.Operation) rail.Result {
 	return t.envelopes.open(t.envelopes.to.Submit(ctx, s), op)
 }
 
-// queryRail queries an operation or its submission, without regard to callbacks and pushes.
-func (t trial) queryRail(ctx context.Context, op rail.Operation) rail.Result {
+func (t trial) queryUnrecorded(ctx context.Context, op rail.Operation) rail.Result {
 	if t.envelopes == nil {
 		return t.Rail.Query(ctx, op)
 	}
@@ -129,13 +127,13 @@ func unlistedMember(ctx context.Context, t trial) error {
 		return err
 	}
 	paid, unlisted := s.Members[0], s.Members[1]
-	last := to.Submit(ctx, sent)
+	last, poll := to.Submit(ctx, sent), poller{}
 	for {
 		s.ProviderReference = cmp.Or(s.ProviderReference, last.Result.ProviderReference)
 		if isFinal(outcomeOf(last, paid)) || isFinal(outcomeOf(last, unlisted)) {
 			break
 		}
-		if time.Sleep(pollEvery); ctx.Err() != nil {
+		if !poll.wait(ctx) {
 			return fmt.Errorf("beside a member with an unlisted code, the one for %s is still %s", t.Paid.ID, describe(outcomeOf(last, paid)))
 		}
 		last = unlessInterrupted(ctx, to.QuerySubmission(ctx, s), last)
@@ -175,6 +173,7 @@ func allPagesRead(ctx context.Context, t trial) error {
 	parties := slices.Repeat([]contract.Party{t.Paid}, min(largeSize, cmp.Or(t.can.Submissions.MaxSize, largeSize)))
 	parties[0], parties[len(parties)-1] = t.Rejected, t.Rejected
 	s := newSubmission(t, parties...)
+	s.Members[len(parties)/2].Amount = t.adding(1).Amount // This finds a rail that gives each member the amount of another.
 	sent, err := withStoredFile(t, s)
 	if err != nil {
 		return err

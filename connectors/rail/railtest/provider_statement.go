@@ -55,7 +55,7 @@ func longStatement(ctx context.Context, t trial) error {
 	if !reads || !t.can.Statement {
 		return noStatement
 	}
-	if _, err := t.proxied(t.Paid, "--party"); err != nil {
+	if err := t.needsProxy(t.Paid, "--party"); err != nil {
 		return err
 	}
 	from := time.Now().Add(-clockSkew)
@@ -67,32 +67,26 @@ func longStatement(ctx context.Context, t trial) error {
 		return err
 	}
 	to := time.Now().Add(clockSkew)
-	type reading struct {
-		rail.Statement
-		err error
+	var statement rail.Statement
+	read := func() { statement, err = reader.Statement(ctx, from, to) }
+	if read(); err != nil {
+		return err
 	}
-	read := func() (r reading) {
-		r.Statement, r.err = reader.Statement(ctx, from, to)
-		return r
-	}
-	whole := read()
-	if whole.err != nil {
-		return whole.err
-	}
-	if err := listsEachOnce(whole.Statement, paid); err != nil {
+	if err := listsEachOnce(statement, paid); err != nil {
 		return err
 	}
 	// payhub repeats the request for a page after a pause, so all faults would take too long.
-	return sweep(t, faultproxy.WriteFaults[:1], true, read, func(r reading, _ []faultproxy.Exchange) error {
-		if r.err != nil {
+	return t.sweep(faultproxy.WriteFaults[:1], true, read, func() error {
+		if err != nil {
 			return nil
 		}
-		return listsEachOnce(r.Statement, paid)
+		return listsEachOnce(statement, paid)
 	})
 }
 
 // payMany returns the operations with their receipts.
 func (t trial) payMany(ctx context.Context, count int) ([]rail.Operation, error) {
+	t.record = nil // The calls overlap, so the statement alone judges them.
 	paid := make([]rail.Operation, count)
 	var payments errgroup.Group
 	payments.SetLimit(16)

@@ -8,7 +8,6 @@ import (
 	"net/http"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/internal/platform/faultproxy"
@@ -23,7 +22,7 @@ var (
 
 var errNoWebhook = unproven{
 	"the kit has seen no webhook with a reference that it can change",
-	"pass --webhook, and let the provider call the path /webhook of --listen; for --notify, pass --webhook-secret",
+	"pass --webhook, and let the provider call the same path at --listen; for --notify, pass --webhook-secret",
 }
 
 func changedResult(ctx context.Context, t trial) error {
@@ -38,13 +37,7 @@ func changedResult(ctx context.Context, t trial) error {
 	var op rail.Operation
 	var pushed rail.Result
 	var err error
-	webhooks := t.Webhooks.During(faultproxy.Plan{}, func() {
-		op, pushed, err = t.pushedResult(ctx)
-		// The adapter responds to the provider after its push, and only then has the proxy recorded the webhook.
-		for t.Webhooks.InFlight() > 0 && ctx.Err() == nil {
-			time.Sleep(pollEvery)
-		}
-	})
+	webhooks := t.Webhooks.During(faultproxy.Plan{}, func() { op, pushed, err = t.pushedResult(ctx) })
 	if err != nil {
 		return err
 	}
@@ -133,6 +126,7 @@ func (t trial) sendCopy(ctx context.Context, webhook faultproxy.Exchange, change
 	if err != nil {
 		return err
 	}
+	request.Host = webhook.Host
 	request.URL.Path, request.URL.RawPath = forget(request.URL.Path), ""
 	request.URL.RawQuery = forget(change(request.URL.RawQuery))
 	for name, values := range webhook.Header {

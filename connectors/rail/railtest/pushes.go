@@ -51,6 +51,7 @@ func (h *Hub) notePush(push rail.Push, invalid error) error {
 	h.invalidPush = invalid
 	if invalid == nil {
 		h.pushes = append(h.pushes, push)
+		h.announce()
 	}
 	return invalid
 }
@@ -87,7 +88,7 @@ func (t trial) awaitPush(ctx context.Context, op rail.Operation, passing ...rail
 	if t.Hub == nil {
 		return rail.Result{}, errNoHub
 	}
-	for ; ctx.Err() == nil; time.Sleep(pollEvery) {
+	for poll := (poller{hub: t.Hub}); ctx.Err() == nil; poll.wait(ctx) {
 		result, found := t.lastPush(op)
 		if found && result.State == rail.Unknown {
 			result = t.queryRail(ctx, op)
@@ -97,6 +98,16 @@ func (t trial) awaitPush(ctx context.Context, op rail.Operation, passing ...rail
 		}
 	}
 	return rail.Result{}, t.Hub.noPush()
+}
+
+// pushWait is how long the kit waits for the push about a rejection, which a provider need not send.
+const pushWait = time.Second
+
+// awaitAnyPush gives the audit a push to compare.
+func (t trial) awaitAnyPush(ctx context.Context, op rail.Operation) {
+	ctx, cancel := context.WithTimeout(ctx, pushWait)
+	defer cancel()
+	_, _ = t.awaitPush(ctx, op, rail.Pending)
 }
 
 func pushesResult(ctx context.Context, t trial) error {
@@ -132,8 +143,7 @@ func reportsReturn(ctx context.Context, t trial) error {
 	if err == nil && first.State == rail.Done && t.pushes() {
 		first, err = t.awaitPush(ctx, op, rail.Pending, rail.Done)
 	}
-	for err == nil && first.State == rail.Done && ctx.Err() == nil {
-		time.Sleep(pollEvery)
+	for poll := (poller{hub: t.Hub}); err == nil && first.State == rail.Done && poll.wait(ctx); {
 		first = unlessInterrupted(ctx, t.query(ctx, op), first)
 	}
 	if err := cmp.Or(err, expect("the operation for "+t.Returned.ID, first, rail.Returned)); err != nil {

@@ -6,7 +6,8 @@
 //		}
 //	}
 //
-// payhub rail test runs the same checks against an HTTP adapter. With [Check.RunThrough], the kit also sees what the rail sends.
+// payhub rail test runs the same checks against an HTTP adapter. With [Check.RunThrough], the kit also sees what the provider
+// receives. Each check then ends with an audit, which compares that with each operation and with what the rail has reported.
 package railtest
 
 import (
@@ -23,6 +24,7 @@ import (
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/platform/faultproxy"
 )
 
 // Subject is a rail with the test parties of its provider. The checks of a party that is left out are skipped.
@@ -120,7 +122,13 @@ func Checks() []Check {
 	for _, r := range slices.Concat(operationRules, amountRules, instructionRules, pushRules, proxyRules) {
 		checks = append(checks, Check{Name: "payout in bulk: " + r.name, rule: r, kind: rail.Payout, inBulk: true})
 	}
-	return append(checks, Check{Name: "collect: " + actionRule.name, rule: actionRule, kind: rail.Collect})
+	for _, r := range []rule{actionRule, directionRule} {
+		checks = append(checks, Check{Name: "collect: " + r.name, rule: r, kind: rail.Collect})
+	}
+	return append(checks,
+		Check{Name: "payout: " + stallRule.name, rule: stallRule, kind: rail.Payout},
+		Check{Name: "collect: " + stallRule.name, rule: stallRule, kind: rail.Collect},
+		Check{Name: "payout in bulk: " + stallRule.name, rule: stallRule, kind: rail.Payout, inBulk: true})
 }
 
 // Run runs the check without proxies.
@@ -128,7 +136,15 @@ func (c Check) Run(ctx context.Context, s Subject) Result { return c.RunThrough(
 
 // RunThrough runs the check.
 func (c Check) RunThrough(ctx context.Context, s Subject, proxies Proxies) Result {
-	ctx, cancel := context.WithTimeout(ctx, cmp.Or(s.Timeout, DefaultTimeout))
+	return c.run(ctx, s, proxies, func() {})
+}
+
+func (c Check) run(ctx context.Context, s Subject, proxies Proxies, yield func()) Result {
+	timeout := cmp.Or(s.Timeout, DefaultTimeout)
+	if c.rule.name == stallRule.name {
+		timeout += stallLimit
+	}
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	can, err := s.Rail.Capabilities(ctx)
 	if err != nil {
@@ -144,17 +160,45 @@ func (c Check) RunThrough(ctx context.Context, s Subject, proxies Proxies) Resul
 	if s.Hub != nil {
 		s.Hub.connect(s.Rail)
 	}
-	t := trial{Subject: s, Proxies: proxies, can: can, kind: c.kind}
+	t := trial{Subject: s, Proxies: proxies, can: can, kind: c.kind, yield: yield}
 	if c.kind == rail.Payout && can.Submissions != nil && c.inBulk == hasBothWays {
 		t, err = t.inSubmissions()
 	}
 	if err == nil {
-		err = c.rule.check(ctx, t)
+		err = t.run(ctx, c.rule)
 	}
+	return c.resultOf(err)
+}
+
+// run runs a rule, and audits its operations. A finding of the audit comes first, because it names the cause.
+func (t trial) run(ctx context.Context, r rule) error {
+	if t.kind == "" {
+		return r.check(ctx, t)
+	}
+	rules, err := rulesOf(ctx, t.Rail)
+	if err != nil {
+		return err
+	}
+	t.rule = rules[t.kind]
+	if t.pattern, t.unobserved = t.learn(ctx); t.Provider == nil || errors.Is(t.unobserved, errBypassed) {
+		return r.check(ctx, t)
+	}
+	t.record = &record{requests: t.Provider.Record()}
+	defer t.record.requests.Stop()
+	if err = r.check(ctx, t); errors.As(err, &finding{}) { // It names the fault too.
+		return err
+	}
+	return cmp.Or(t.audit(t.record.histories()...), err)
+}
+
+func (c Check) resultOf(err error) Result {
+	var found finding
 	var skipped skip
 	var gap unproven
 	var shown observed
 	switch {
+	case errors.As(err, &found):
+		return Result{c.Name, Failed, err.Error(), found.hint}
 	case errors.As(err, &shown):
 		return Result{Check: c.Name, State: Passed, Found: string(shown)}
 	case errors.As(err, &gap):
@@ -191,6 +235,16 @@ type trial struct {
 	kind rail.Kind
 	// envelopes is nil unless the operations are members of submissions.
 	envelopes *envelopes
+	// rule is what the rail declares for the kind.
+	rule rail.Rule
+	// pattern recognizes the rail's orders to its provider. If it is nil, unobserved is the cause. A check about what the provider has
+	// done returns that in place of a pass.
+	pattern    *faultproxy.Pattern
+	unobserved error
+	// record is nil without a proxy.
+	record *record
+	// yield lets other checks run beside the rest of this one.
+	yield func()
 }
 
 func (t trial) operation(party contract.Party) rail.Operation {
@@ -207,11 +261,9 @@ func (t trial) operation(party contract.Party) rail.Operation {
 	return t.withFields(op, t.can.Requires[t.kind])
 }
 
-const pollEvery = 250 * time.Millisecond
-
 // settle queries an operation, as payhub does, until the rail knows its outcome. last is the result of Send.
 func (t trial) settle(ctx context.Context, op rail.Operation, last rail.Result) (rail.Result, error) {
-	accepted := false
+	accepted, poll := false, poller{hub: t.Hub}
 	var asked rail.ActionType
 	for !isFinal(last) {
 		accepted = accepted || last.State == rail.Pending
@@ -233,13 +285,11 @@ func (t trial) settle(ctx context.Context, op rail.Operation, last rail.Result) 
 			}
 			continue
 		}
-		select {
-		case <-ctx.Done():
+		if !poll.wait(ctx) {
 			if asked != "" && !t.canAct(asked) {
 				return last, errNoPayer
 			}
 			return last, fmt.Errorf("the operation is still %s at the timeout", describe(last))
-		case <-time.After(pollEvery):
 		}
 		last = unlessInterrupted(ctx, t.query(ctx, op), last)
 	}

@@ -5,10 +5,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
+	"strings"
 	"sync"
 	"time"
 
 	"github.com/payhub/payhub/connectors/rail"
+	"github.com/payhub/payhub/flows/contract/money"
 )
 
 // rule is a promise of the contract, and hint says how to keep it.
@@ -19,6 +22,7 @@ type rule struct {
 
 var generalRules = []rule{
 	{"the capabilities list an operation", "list payout, collect or both", listsAnOperation},
+	{"the rules allow the test operations", "correct the rules, or pass a --party, an --amount and a --currency within them", rulesAllow},
 	{"a party that can be paid is found", "return done for a party that exists, and rejected only for one that does not", findsParty},
 }
 
@@ -47,6 +51,45 @@ func listsAnOperation(_ context.Context, t trial) error {
 	return nil
 }
 
+func rulesOf(ctx context.Context, r rail.Rail) (rail.Rules, error) {
+	if declarer, declares := r.(rail.RuleDeclarer); declares {
+		return declarer.Rules(ctx)
+	}
+	return nil, nil
+}
+
+// rulesAllow finds rules under which payhub would not send what the kit sends.
+func rulesAllow(ctx context.Context, t trial) error {
+	rules, err := rulesOf(ctx, t.Rail)
+	switch {
+	case err != nil:
+		return err
+	case len(rules) == 0:
+		return skip("the rail declares no rules")
+	case t.Paid.ID == "":
+		return noParty("--party")
+	}
+	var problems []string
+	for _, kind := range t.can.Operations {
+		for _, allowed := range rules[kind].Amounts {
+			if _, err := rules[kind].Check(t.Paid, money.Amount{Currency: money.Currency(allowed.Currency)}); err != nil {
+				return fmt.Errorf("a rule for %s is malformed: %w", kind, err)
+			}
+		}
+		breaches, err := rules[kind].Check(t.Paid, t.Amount)
+		if err != nil {
+			return fmt.Errorf("a rule for %s is malformed: %w", kind, err)
+		}
+		if len(breaches) > 0 {
+			problems = append(problems, fmt.Sprintf("for %s, %s %s", kind, breaches[0].Part, breaches[0].Problem))
+		}
+	}
+	if len(problems) > 0 && len(problems) == len(t.can.Operations) { // Each kind may have its own run, with its own party.
+		return errors.New(strings.Join(problems, "; "))
+	}
+	return nil
+}
+
 const noLookup skip = "the rail has no party lookup"
 
 func findsParty(ctx context.Context, t trial) error {
@@ -67,7 +110,18 @@ func staysDone(ctx context.Context, t trial) error {
 		return err
 	}
 	op.ProviderReference = first.ProviderReference
-	return expect("a later query", t.query(ctx, op), rail.Done)
+	if err := expect("a later query", t.query(ctx, op), rail.Done); err != nil {
+		return err
+	}
+	_, second, err := t.pay(ctx)
+	if err != nil {
+		return err
+	}
+	receipt := t.query(ctx, op).ProviderReference
+	if receipt != "" && receipt != first.ProviderReference && receipt == second.ProviderReference {
+		return fmt.Errorf("the query of an operation has the receipt %s of another payment", receipt)
+	}
+	return nil
 }
 
 const queryByReference = "query by payhub's reference, if the provider can"
@@ -88,9 +142,14 @@ func foundWithoutReceipt(ctx context.Context, t trial) error {
 }
 
 func neverSent(ctx context.Context, t trial) error {
-	result := t.query(ctx, t.operation(t.Paid))
-	if result.State == rail.Unknown {
+	op := t.operation(t.Paid)
+	result := t.query(ctx, op)
+	switch {
+	case result.State == rail.Unknown:
 		return unproven{"the query is " + describe(result) + ", so each lost request will need an operator", queryByReference}
+	case result.State == rail.None && t.pattern != nil && len(t.record.exchangesOf(op)) == 0:
+		const hint = "query the provider, or report an error: after a restart, or on a second instance, payhub would pay again"
+		return finding{errors.New("the query is none, and the provider has got no request: the rail relies on its own memory"), hint}
 	}
 	return expect("the query", result, rail.None)
 }
@@ -137,10 +196,10 @@ func (t trial) oneReceipt(ctx context.Context, op rail.Operation, copies ...rail
 			return fmt.Errorf("one reference has the two receipts %s and %s", receipt, result.ProviderReference)
 		}
 	}
-	if receipt == "" {
+	if receipt == "" && t.unobserved != nil {
 		return unproven{"two executions cannot be told apart", "return the provider's receipt as providerReference"}
 	}
-	return nil
+	return t.unobserved
 }
 
 func observesDeadline(ctx context.Context, t trial) error {
@@ -159,7 +218,7 @@ func observesDeadline(ctx context.Context, t trial) error {
 			return fmt.Errorf("an operation whose deadline passed a minute ago is %s", describe(result))
 		}
 	}
-	return nil
+	return t.unobserved
 }
 
 func staysRejected(ctx context.Context, t trial) error {
@@ -172,6 +231,9 @@ func staysRejected(ctx context.Context, t trial) error {
 		return err
 	}
 	op.ProviderReference = result.ProviderReference
+	if t.pushes() && t.record != nil {
+		t.awaitAnyPush(ctx, op)
+	}
 	if later := t.query(ctx, op); later.State == rail.Done || later.State == rail.Pending {
 		return fmt.Errorf("the operation was rejected, and a later query is %s", describe(later))
 	}
@@ -182,30 +244,65 @@ func pendingEnds(ctx context.Context, t trial) error {
 	if t.Pending.ID == "" {
 		return noParty("--pending-party")
 	}
+	success := t.statusesOfSuccess(ctx)
 	op := t.operation(t.Pending)
 	sent := t.send(ctx, op)
 	if err := expect("the operation for "+t.Pending.ID, sent, rail.Pending); err != nil {
 		return err
 	}
 	ended, err := t.settle(ctx, op, sent)
-	if err != nil || t.envelopes == nil {
+	if err != nil {
 		return err
 	}
-	return outcomeStays(ctx, t, op, ended)
+	isFinished := len(success) > 0 && slices.Equal(t.statusesOf(op), success)
+	isSuspect := t.envelopes != nil || len(success) > 0 || ended.State == rail.Rejected
+	if isFinished && ended.State == rail.Done || !isSuspect {
+		return nil
+	}
+	op.ProviderReference = cmp.Or(ended.ProviderReference, sent.ProviderReference)
+	return outcomeStays(ctx, t, op, ended, success)
 }
 
-// outcomeStays finds an adapter that gives an outcome to a member that the provider has not finished. The real outcome then differs from
-// it, or brings the receipt that it lacked.
-func outcomeStays(ctx context.Context, t trial, op rail.Operation, first rail.Result) error {
+// statusesOf returns the statuses in the provider's latest response about an operation.
+func (t trial) statusesOf(op rail.Operation) []string {
+	exchanges := t.record.exchangesOf(op)
+	if len(exchanges) == 0 {
+		return nil
+	}
+	return exchanges[len(exchanges)-1].Statuses()
+}
+
+// statusesOfSuccess returns what the provider responds to the query of an operation that it has paid; nil if the kit cannot see that.
+func (t trial) statusesOfSuccess(ctx context.Context) []string {
+	if _, reads := t.Rail.(rail.CallbackReader); reads || t.pattern == nil || t.can.NoQuery {
+		return nil
+	}
+	op, done, err := t.pay(ctx)
+	op.ProviderReference = done.ProviderReference
+	if err != nil || t.queryRail(ctx, op).State != rail.Done {
+		return nil
+	}
+	return t.statusesOf(op)
+}
+
+// outcomeStays finds an adapter that gives an outcome to an operation that the provider has not finished. The real outcome then differs
+// from it, or brings the receipt or the status of success that it lacked.
+func outcomeStays(ctx context.Context, t trial, op rail.Operation, first rail.Result, success []string) error {
+	what, early := "the operation", t.statusesOf(op)
+	if t.envelopes != nil {
+		what = "the member"
+	}
 	for range watchQueries {
 		time.Sleep(pollEvery)
 		later := t.query(ctx, op)
 		switch {
 		case !isFinal(later):
 		case later.State != first.State:
-			return fmt.Errorf("the member was %s, and is later %s", describe(first), describe(later))
-		case later.ProviderReference != "" && later.ProviderReference != first.ProviderReference:
-			return fmt.Errorf("the member was %s before the provider had its receipt %s", describe(first), later.ProviderReference)
+			return fmt.Errorf("%s was %s, and is later %s", what, describe(first), describe(later))
+		case t.envelopes != nil && later.ProviderReference != "" && later.ProviderReference != first.ProviderReference:
+			return fmt.Errorf("%s was %s before the provider had its receipt %s", what, describe(first), later.ProviderReference)
+		case len(success) > 0 && slices.Equal(t.statusesOf(op), success):
+			return fmt.Errorf("%s was %s at the provider's status %s, and its success is %s", what, describe(first), early, success)
 		}
 	}
 	return nil
@@ -247,11 +344,10 @@ func unlistedCode(ctx context.Context, t trial) error {
 		return err
 	}
 	// A provider that only acknowledges gives its code to a later query.
-	for ctx.Err() == nil {
+	for poll := (poller{hub: t.Hub}); ctx.Err() == nil; poll.wait(ctx) {
 		if result := t.query(ctx, op); result.State != rail.Pending && ctx.Err() == nil {
 			return expect("the query for "+t.Unlisted.ID, result, rail.Unknown)
 		}
-		time.Sleep(pollEvery)
 	}
 	return errors.New("the operation is still pending at the timeout")
 }

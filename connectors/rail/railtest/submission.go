@@ -77,7 +77,7 @@ func outcomeOf(r rail.SubmissionResult, op rail.Operation) rail.Result {
 
 // settleSubmission queries a submission until each member has an outcome. last is the result of Submit.
 func settleSubmission(ctx context.Context, to rail.Submitter, s rail.Submission, last rail.SubmissionResult) ([]rail.Result, error) {
-	outcomes := make([]rail.Result, len(s.Members))
+	outcomes, poll := make([]rail.Result, len(s.Members)), poller{}
 	for {
 		if state := last.Result.State; state == rail.NotSent || state == rail.None {
 			return nil, fmt.Errorf("the submission is %s", describe(last.Result))
@@ -94,10 +94,8 @@ func settleSubmission(ctx context.Context, to rail.Submitter, s rail.Submission,
 		if open < 0 {
 			return outcomes, nil
 		}
-		select {
-		case <-ctx.Done():
+		if !poll.wait(ctx) {
 			return nil, withoutOutcome(s, open, last)
-		case <-time.After(pollEvery):
 		}
 		if !last.Duplicate {
 			s.ProviderReference = cmp.Or(s.ProviderReference, last.Result.ProviderReference)

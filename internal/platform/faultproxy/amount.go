@@ -80,3 +80,18 @@ func (a Amount) Check(exchanges []Exchange, unit Unit, known ...string) (sent st
 	}
 	return strings.Join(shown, "; "), err
 }
+
+// CheckOrder returns an error unless an order has the amount in the unit. Without a unit, the decimal point may be anywhere.
+func (p *Pattern) CheckOrder(order Exchange, amount Amount, unit Unit) error {
+	_, err := amount.Check([]Exchange{order}, unit)
+	switch {
+	case errors.Is(err, ErrNoAmount):
+		isAmount := func(value string) bool {
+			return slices.Contains(order.fields(), field{p.field, value}) && decimal.MatchString(value)
+		}
+		return fmt.Errorf("the provider has got another amount than %s, in %s", amount.in(Major).FloatString(amount.Places), order.Show(isAmount))
+	case unit == "":
+		return nil
+	}
+	return err
+}

@@ -18,7 +18,7 @@ func TestAnAmountIsFoundInItsUnitAndNoSecretIsShown(t *testing.T) {
 		{`{"rows":[{"amount":"3700"}]}`, Major, false, "rows.amount=3700"},
 		{`{"amount":37}`, Minor, false, "amount=37"},
 		{`{"amount":"0.37"}`, Major, false, "amount=0.37"},
-		{`pin=s3cret&amount=3700&currency=USD`, Minor, true, "3700 USD"},
+		{`pin=s3cret&amount=3700&currency=USD`, Minor, true, "amount=3700 currency=USD pin=…"},
 		{`<Pay pin="s3cret"><Amt Ccy="USD">37.00</Amt></Pay>`, Major, true, "USD 37.00"},
 	} {
 		request := Exchange{Method: "POST", URL: "https://provider.test/pay?key=s3cret", Body: []byte(c.body)}

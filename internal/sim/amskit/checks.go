@@ -106,6 +106,7 @@ func (c wireCheck) run(t Target) Result {
 	s, err := t.subject()
 	if err == nil {
 		defer s.Close()
+		s.learnCredits()
 		if err = s.openAlice(); err == nil {
 			err = c.steps(s)
 		}
@@ -137,7 +138,8 @@ var wireChecks = []wireCheck{
 				return err
 			}
 		}
-		return s.available(600)
+		twice := func() error { return cmp.Or(s.credit("d", "3.70").succeeded(), s.credit("d", "3.70").succeeded()) }
+		return cmp.Or(s.available(600), s.audited(370, twice))
 	}},
 	{"concurrent copies are executed once", "check and store the reference atomically with the posting, for example by a unique index", func(s *subject) error {
 		for _, send := range s.payment() {
@@ -191,7 +193,8 @@ func similarReferences(s *subject) error {
 
 // exactAmounts uses amounts whose cents are just below a whole number in binary floating point.
 func exactAmounts(s *subject) error {
-	return cmp.Or(s.credit("c", "1.13").succeeded(), s.available(613), s.hold("h", "0.29").succeeded(), s.available(584))
+	credit := s.audited(113, func() error { return s.credit("c", "1.13").succeeded() })
+	return cmp.Or(credit, s.available(613), s.hold("h", "0.29").succeeded(), s.available(584))
 }
 
 var aliasOfAlice = ams.PartyID{Type: "MSISDN", Identifier: "27alice"}

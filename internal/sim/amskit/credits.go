@@ -1,6 +1,7 @@
 package amskit
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -41,6 +42,9 @@ func CreditChecks(account string, validates bool) []Check {
 	}
 	return []Check{
 		proxied("a failure after the core has posted is not a rejection", providerChecks[0].hint, failedCredit),
+		proxied(stallName, stallHint, func(t Target, credit func() ams.Outcome[ams.Receipt], amount money.Amount) error {
+			return t.stalled(soughtAmount(amount), func() bool { return isDenied(credit()) })
+		}),
 		proxied("the core gets the amount in its unit", unitHint,
 			func(t Target, credit func() ams.Outcome[ams.Receipt], amount money.Amount) error {
 				return t.checkUnit(soughtAmount(amount), string(amount.Currency), func() error { return credit().Err() })
@@ -78,24 +82,29 @@ func soughtAmount(amount money.Amount) faultproxy.Amount {
 	return faultproxy.Amount{Minor: amount.Minor, Places: places}
 }
 
-// failedCredit has no balance to judge by. It takes the last request of a credit that succeeds as the one that posts.
+// failedCredit has no balance to judge by. Only what the core has received counts.
 func failedCredit(t Target, credit func() ams.Outcome[ams.Receipt], amount money.Amount) error {
-	if t.Provider == nil {
-		return errNoProxy
+	sought := soughtAmount(amount)
+	pattern, err := t.learn(sought, func() { credit() })
+	if err != nil {
+		return err
 	}
-	usual := soughtAmount(amount).Carriers(t.Provider.During(faultproxy.Plan{}, func() { credit() }))
-	if len(usual) == 0 {
-		return unproven{faultproxy.ErrNoAmount.Error(), useProxy}
-	}
-	posts := func(e faultproxy.Exchange) bool { return e.Accepted() && e.Route() == usual[len(usual)-1].Route() }
 	var outcome ams.Outcome[ams.Receipt]
-	return t.sweep(faultproxy.WriteFaults, false, func() { outcome = credit() }, func(exchanges []faultproxy.Exchange) error {
-		isDenied := outcome.Kind() == ams.KindRejected || outcome.Kind() == ams.KindNotSent
-		if isDenied && slices.ContainsFunc(exchanges, posts) {
+	call := func() { outcome = credit() }
+	judge := func(exchanges []faultproxy.Exchange) error {
+		if isDenied(outcome) && pattern.Accepted(exchanges, sought) {
 			return fmt.Errorf("the core has accepted the credit, and the adapter denies that: %w", outcome.Err())
 		}
+		if orders := slices.DeleteFunc(pattern.Orders(exchanges, sought), faultproxy.Exchange.Refused); len(orders) > 1 {
+			return fmt.Errorf("the core has got %s %d times for one credit", orders[0].Route(), len(orders))
+		}
 		return nil
-	})
+	}
+	return cmp.Or(t.sweep(faultproxy.WriteFaults, false, call, judge), t.sweep(faultproxy.WriteFaults, true, call, judge))
+}
+
+func isDenied(outcome ams.Outcome[ams.Receipt]) bool {
+	return outcome.Kind() == ams.KindRejected || outcome.Kind() == ams.KindNotSent
 }
 
 // runOnAccount looks an account up, and runs the steps of a check with a credit of one unit.

@@ -22,11 +22,13 @@ var providerChecks = []wireCheck{
 	{"a failed read is not \"not found\"", "return 404 only for the core's own code for what is missing", failedRead},
 	{"the core gets the amount in its unit", unitHint, amountInUnit},
 	{"a statement longer than a page is complete", "return more: true until the core's last page", longStatement},
+	{stallName, stallHint, stalledCredit},
 }
 
 const (
-	unitHint = "payhub's amounts are in major units: convert them to the core's, and back"
-	useProxy = "pass --provider, and let the adapter call --proxy in its place"
+	unitHint  = "payhub's amounts are in major units: convert them to the core's, and back"
+	stallHint = "return a 5xx after a timeout, because the core may have posted"
+	useProxy  = "pass --provider, and let the adapter call --proxy in its place"
 )
 
 // unproven skips a check that guards money.
@@ -56,10 +58,47 @@ func (t Target) sweep(faults []faultproxy.Fault, once bool, call func(), judge f
 		if len(exchanges) == 0 {
 			return nil, errBypassed
 		}
-		if err := judge(exchanges); err != nil {
-			return nil, fmt.Errorf("after %s to %s, %w", plan.Fault.Name, faultproxy.Failed(exchanges), err)
+		return exchanges, faultproxy.After(exchanges, judge(exchanges))
+	})
+}
+
+// learn credits once without faults, to find the request that posts. The proxy keeps the result for later checks.
+func (t Target) learn(amount faultproxy.Amount, credit func()) (*faultproxy.Pattern, error) {
+	if t.Provider == nil {
+		return nil, errNoProxy
+	}
+	pattern, err := t.Provider.Learn("credit", amount, credit)
+	if err != nil {
+		return nil, unproven{err.Error(), useProxy}
+	}
+	return pattern, nil
+}
+
+// auditCredit compares what the core has received for one credit with that credit. The adapter's own balances could hide a difference.
+func (t Target) auditCredit(pattern *faultproxy.Pattern, amount faultproxy.Amount, exchanges []faultproxy.Exchange) error {
+	for _, order := range pattern.Orders(exchanges, amount) {
+		if err := pattern.CheckOrder(order, amount, t.Unit); err != nil {
+			return err
 		}
-		return exchanges, nil
+	}
+	return pattern.CheckOnce(exchanges, amount)
+}
+
+// audited sends the copies of one credit, and audits them if the kit sees the core's requests.
+func (s *subject) audited(cents int64, copies func() error) (err error) {
+	if s.pattern == nil {
+		return copies()
+	}
+	exchanges := s.Provider.During(faultproxy.Plan{}, func() { err = copies() })
+	return cmp.Or(s.auditCredit(s.pattern, faultproxy.Amount{Minor: cents, Places: 2}, exchanges), err)
+}
+
+// learnCredits uses an account of its own, so that the balances of a check stay as it expects them.
+func (s *subject) learnCredits() {
+	s.pattern, _ = s.learn(faultproxy.Amount{Minor: 3700, Places: 2}, func() { // The checks of the proxy report the cause.
+		if other, err := s.Target.subject(); err == nil && other.openAlice() == nil {
+			other.credit("learn", "37.00")
+		}
 	})
 }
 
@@ -85,8 +124,11 @@ func failedWrite(s *subject) error {
 				reference = fmt.Sprint("w", count)
 				response = write(reference, "0.01")
 			}
-			judge := func([]faultproxy.Exchange) (err error) {
-				before, err = s.judgeWrite(response, reference, before, write)
+			judge := func(exchanges []faultproxy.Exchange) (err error) {
+				repeat := s.Provider.During(faultproxy.Plan{}, func() { before, err = s.judgeWrite(response, reference, before, write) })
+				if s.pattern != nil {
+					err = cmp.Or(s.auditCredit(s.pattern, faultproxy.Amount{Minor: 1, Places: 2}, append(exchanges, repeat...)), err)
+				}
 				return err
 			}
 			if err := s.sweep(faultproxy.WriteFaults, once, send, judge); err != nil {

@@ -2,7 +2,9 @@ package amskit
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -31,11 +33,23 @@ type relay struct {
 	core    http.RoundTripper
 }
 
+const timedOut = -1
+
 var amountField = regexp.MustCompile(`"amount":"(\d+)\.(\d\d)"`)
 
+// impatient is the context of a call whose timeout ends as soon as it has to wait. The core in memory ignores it.
+func impatient() context.Context {
+	ctx, cancel := context.WithCancel(context.Background())
+	cancel()
+	return ctx
+}
+
 func (a relay) call(r *http.Request, body []byte) (status int, text []byte) {
-	request := httptest.NewRequest(r.Method, "http://core.test"+r.URL.RequestURI(), bytes.NewReader(body))
+	request := httptest.NewRequestWithContext(impatient(), r.Method, "http://core.test"+r.URL.RequestURI(), bytes.NewReader(body))
 	response, err := a.core.RoundTrip(request)
+	if errors.Is(err, context.Canceled) {
+		return timedOut, nil
+	}
 	if err != nil {
 		return 0, nil
 	}
@@ -58,7 +72,8 @@ func (a relay) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	switch {
 	case a.mistake == "retries with a new reference" && isWrite && status == http.StatusServiceUnavailable:
 		status, text = a.call(r, bytes.Replace(body, []byte(`"reference":"`), []byte(`"reference":"again`), 1))
-	case a.mistake == "rejects a 502" && isWrite && status == http.StatusBadGateway:
+	case a.mistake == "rejects a 502" && isWrite && status == http.StatusBadGateway,
+		a.mistake == "rejects its own timeout" && isWrite && status == timedOut:
 		status, text = http.StatusUnprocessableEntity, []byte(`{"code":"LIMIT_EXCEEDED"}`)
 	case a.mistake == "passes a 429 on" && status == http.StatusTooManyRequests:
 	case a.mistake == "trusts a bare 404" && status == http.StatusNotFound && !json.Valid(text):
@@ -79,6 +94,7 @@ func relayTarget(t *testing.T, mistake string) Target {
 	proxy := &faultproxy.Proxy{Transport: inMemory{bank.Handler(bank.NewCore(), true)}}
 	target := serve(t, relay{mistake, proxy})
 	target.Stateless, target.Provider, target.Unit = true, proxy, faultproxy.Major
+	target.Stall = true
 	return target
 }
 
@@ -86,9 +102,10 @@ func TestAStatelessAdapterPassesTheKit(t *testing.T) {
 	target := relayTarget(t, "")
 	scaffold := bank.Remote{URL: "http://core.test", Client: &http.Client{Transport: target.Provider}}
 	target.URL = serve(t, bank.Stateless(bank.Handler(scaffold, true))).URL
+	target.Stall = false // The scaffold would wait for its real timeout.
 	for _, target.DebitHolds = range []bool{false, true} {
 		for _, check := range Checks() {
-			if r := check.Run(target); r.State == Failed || r.Hint != "" {
+			if r := check.Run(target); r.State == Failed || r.Hint != "" && r.Hint != errNoStall.remedy {
 				t.Errorf("%+v", r)
 			}
 		}
@@ -103,6 +120,7 @@ func TestTheProxyFailsEachBrokenAdapterByName(t *testing.T) {
 		"trusts a bare 404":            providerChecks[1],
 		"sends cents":                  providerChecks[2],
 		"reads one page":               providerChecks[3],
+		"rejects its own timeout":      providerChecks[4],
 		"takes writes from any hub":    guardCheck,
 	} {
 		if r := check.run(relayTarget(t, "")); r.State != Passed {
@@ -124,7 +142,10 @@ func TestWithoutTheProxyItsChecksAreUnproven(t *testing.T) {
 }
 
 func TestTheProxyFailsABrokenCreditOnlyAdapter(t *testing.T) {
-	for mistake, want := range map[string][]string{"": nil, "rejects a 502": {providerChecks[0].name}} {
+	for mistake, want := range map[string][]string{
+		"": nil, "rejects a 502": {providerChecks[0].name}, "retries with a new reference": {providerChecks[0].name},
+		"rejects its own timeout": {stallName},
+	} {
 		target := relayTarget(t, mistake)
 		s, err := target.subject()
 		if err != nil || s.openAlice() != nil {

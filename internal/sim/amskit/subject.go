@@ -42,6 +42,8 @@ type Target struct {
 	// Provider carries the adapter's requests to its core, which takes amounts in Unit. Both are optional.
 	Provider *faultproxy.Proxy
 	Unit     faultproxy.Unit
+	// Stall permits the check that waits for the adapter's own timeout.
+	Stall bool
 	// Timeout bounds one request. Zero means 8 seconds, as in a hub.
 	Timeout time.Duration
 }
@@ -57,6 +59,8 @@ type subject struct {
 	header http.Header
 	// remedy says how to enable the check, if it is skipped for something that the adapter could serve.
 	remedy string
+	// pattern recognizes the adapter's postings at its core. It is nil if the kit cannot.
+	pattern *faultproxy.Pattern
 }
 
 // Subject is the amstest.Factory of the target.

@@ -58,7 +58,7 @@ func amsNewCommand(a *kit.App) *cobra.Command {
 
 func amsTestCommand(a *kit.App) *cobra.Command {
 	var holds, only, account string
-	var creditOnly, stateless, validates, sendInstruction bool
+	var creditOnly, stateless, validates, sendInstruction, stall bool
 	var proxy kitProxy
 	var timeout time.Duration
 	c := &cobra.Command{
@@ -94,7 +94,7 @@ func amsTestCommand(a *kit.App) *cobra.Command {
 			}
 			target := amskit.Target{
 				URL: args[0], Transport: transport, Token: a.Env("AMS_TOKEN"), DebitHolds: holds == "debit", Timeout: timeout,
-				SendInstruction: sendInstruction, Stateless: stateless, Unit: faultproxy.Unit(proxy.unit),
+				SendInstruction: sendInstruction, Stateless: stateless, Unit: faultproxy.Unit(proxy.unit), Stall: stall,
 			}
 			var stopProxy func()
 			if target.Provider, stopProxy, err = proxy.start("ams test"); err != nil {
@@ -112,6 +112,7 @@ func amsTestCommand(a *kit.App) *cobra.Command {
 	c.Flags().StringVar(&account, "account", "", "the account that --credit-only credits with one unit of its currency")
 	c.Flags().BoolVar(&stateless, "stateless", false, "test an adapter that stores no references, as for accountSystem.stateless")
 	proxy.flags(c)
+	c.Flags().BoolVar(&stall, "stall", false, "withhold a response of the core until the adapter gives up, for at most --timeout")
 	c.Flags().BoolVar(&validates, "validate", false, "test POST /validations, as for accountSystem.validate")
 	c.Flags().BoolVar(&sendInstruction, "send-instruction", false, "test what accountSystem.sendInstruction needs")
 	c.Flags().DurationVar(&timeout, "timeout", 8*time.Second, "timeout of one request; a hub allows accountSystem.timeout")

@@ -39,7 +39,9 @@ func (k *kitProxy) start(command string) (proxy *faultproxy.Proxy, stop func(), 
 		return nil, nil, kit.Failed(command, err.Error(), "choose another address with --proxy")
 	}
 	proxy = &faultproxy.Proxy{}
-	return proxy, serveUntilStopped(listener, proxy.To(provider)), nil
+	// A local mock can verify a signature of the adapter's Host header. A remote server needs its own name there.
+	isLocal := provider.Hostname() == "localhost" || net.ParseIP(provider.Hostname()).IsLoopback()
+	return proxy, serveUntilStopped(listener, proxy.To(provider, isLocal)), nil
 }
 
 func webAddress(command, flag, text string) (*url.URL, error) {

@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"net/url"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -155,7 +156,7 @@ func (k *kitHub) flags(c *cobra.Command) {
 	c.Flags().StringVar(&k.publicURL, "callback-url", "", "URL at which the provider reaches --listen (default http://ADDRESS)")
 	c.Flags().StringVar(&k.notify, "notify", "", "the adapter's URL for the provider's notification of an incoming payment")
 	c.Flags().StringVar(&k.notification, "notification", "", "file with such a notification in JSON; the adapter must report it to --listen")
-	c.Flags().StringVar(&k.webhook, "webhook", "", "the adapter's URL to which the kit forwards the path /webhook of --listen")
+	c.Flags().StringVar(&k.webhook, "webhook", "", "the adapter's URL to which the kit forwards the same path of --listen, and /webhook")
 	c.Flags().StringVar(&k.secret, "webhook-secret", "", "the test secret in the webhooks of a provider that signs nothing")
 	c.Flags().BoolVar(&k.visit, "visit", false, "play the payer by a GET of each redirectUrl, which a fake provider takes as the payment")
 	c.Flags().StringArrayVar(&k.portals, "portal", nil,
@@ -170,16 +171,14 @@ func (k *kitHub) start(subject *railtest.Subject, client *http.Client) (stop fun
 	if k.listen == "" {
 		return func() {}, nil
 	}
-	routes, webhooks := http.NewServeMux(), &railtest.Proxy{Transport: client.Transport}
+	subject.Hub = &railtest.Hub{}
+	routes, webhooks := http.Handler(subject.Hub), &railtest.Proxy{Transport: client.Transport}
 	if k.webhook != "" {
 		adapter, err := webAddress("rail test", "--webhook", k.webhook)
 		if err != nil {
 			return nil, err
 		}
-		routes.HandleFunc("/webhook", func(w http.ResponseWriter, r *http.Request) {
-			r.URL.Path = adapter.Path
-			webhooks.To(&url.URL{Scheme: adapter.Scheme, Host: adapter.Host, RawQuery: adapter.RawQuery}).ServeHTTP(w, r)
-		})
+		routes = webhookRoutes(webhooks, adapter, routes)
 	}
 	// Without either flag, the kit cannot know whether a changed copy still has a valid secret.
 	if k.webhook != "" || k.secret != "" {
@@ -203,29 +202,44 @@ func (k *kitHub) start(subject *railtest.Subject, client *http.Client) (stop fun
 	if err != nil {
 		return nil, kit.Failed("rail test", err.Error(), "choose another address with --listen")
 	}
-	subject.Hub = &railtest.Hub{Address: strings.TrimSuffix(cmp.Or(k.publicURL, "http://"+listener.Addr().String()), "/")}
+	subject.Hub.Address = strings.TrimSuffix(cmp.Or(k.publicURL, "http://"+listener.Addr().String()), "/")
 	if len(k.portals) > 0 {
 		subject.Hub.Carry = railtest.CarryTo(client, k.portals...)
 	}
-	routes.Handle("/", subject.Hub)
 	return serveUntilStopped(listener, routes), nil
+}
+
+// webhookRoutes forwards the provider's webhooks to the adapter. They keep their host, path and query, which a signature may cover.
+// Only the path /webhook is replaced by the adapter's.
+func webhookRoutes(webhooks *railtest.Proxy, adapter *url.URL, hub http.Handler) http.Handler {
+	unchanged := webhooks.To(&url.URL{Scheme: adapter.Scheme, Host: adapter.Host}, true)
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if strings.HasPrefix(r.URL.Path, "/rails/") && r.URL.Path != adapter.Path {
+			hub.ServeHTTP(w, r)
+			return
+		}
+		if r.URL.Path == "/webhook" {
+			r.URL.Path, r.URL.RawQuery = adapter.Path, cmp.Or(r.URL.RawQuery, adapter.RawQuery)
+		}
+		unchanged.ServeHTTP(w, r)
+	})
 }
 
 // testRail calls connect for the cause of a failed connection, which the errors of a rail leave out.
 func testRail(a *kit.App, c *cobra.Command, subject railtest.Subject, proxies railtest.Proxies, only string, connect func() error) error {
-	var checks []func() amskit.Result
-	for _, check := range railtest.Checks() {
-		if strings.Contains(check.Name, only) {
-			checks = append(checks, func() amskit.Result { return amskit.Result(check.RunThrough(c.Context(), subject, proxies)) })
-		}
-	}
+	checks := slices.DeleteFunc(railtest.Checks(), func(check railtest.Check) bool { return !strings.Contains(check.Name, only) })
 	if len(checks) == 0 {
 		return kit.Usage("rail test", fmt.Sprintf("no check has %q in its name", only), "-o json lists all checks")
 	}
 	if _, err := subject.Rail.Capabilities(c.Context()); err != nil {
 		return notReady("rail test", cmp.Or(connect(), err))
 	}
-	return runChecks(a, c, "rail test", checks)
+	var runs []func() amskit.Result
+	for _, check := range checks {
+		run := check.Start(c.Context(), subject, proxies)
+		runs = append(runs, func() amskit.Result { return amskit.Result(run()) })
+	}
+	return runChecks(a, c, "rail test", runs)
 }
 
 // withBearer adds a bearer token, unless it is empty, to each request.

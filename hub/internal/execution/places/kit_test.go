@@ -50,7 +50,11 @@ func passesKit(t *testing.T, open func(*testing.T, *railtest.Subject, *http.Clie
 			s.Hub.Address = serve(t, s.Hub)
 			proxies := railtest.Proxies{Provider: &railtest.Proxy{}, Unit: "major"}
 			var err error
-			if s.Rail, err = open(t, &s, &http.Client{Transport: proxies.Provider}); err != nil {
+			client := &http.Client{Transport: proxies.Provider}
+			if strings.Contains(check.Name, "own timeout") { // The check lasts until the rail gives up.
+				client.Timeout = 3 * time.Second
+			}
+			if s.Rail, err = open(t, &s, client); err != nil {
 				t.Fatal(err)
 			}
 			want := railtest.Passed
@@ -81,7 +85,7 @@ func TestMPESAPassesTheKit(t *testing.T) {
 			URL: serve(t, provider), ConsumerKey: "k", ConsumerSecret: "s", Shortcode: "600000", Passkey: "p", Initiator: "i",
 			SecurityCredential: "c", C2B: true, Sources: []string{"127.0.0.0/8"},
 		}, client)
-	}, "executed once", "never sent", "can be paid is found", "lookup", "statement")
+	}, "executed once", "never sent", "can be paid is found", "lookup", "statement", "in the provider's response")
 }
 
 func TestMTNPassesTheKit(t *testing.T) {
@@ -91,7 +95,7 @@ func TestMTNPassesTheKit(t *testing.T) {
 		c := mtn.Credentials{SubscriptionKey: "s", APIUser: "u", APIKey: "k"}
 		settings := mtn.Settings{URL: serve(t, provider), Environment: "sandbox", Collection: c, Disbursement: c, NameLookup: true}
 		return mtn.New(settings, client)
-	}, "incoming", "statement", "not repeated")
+	}, "incoming", "statement")
 }
 
 func TestGSMAPassesTheKit(t *testing.T) {
@@ -114,5 +118,5 @@ func TestGSMAPassesTheKit(t *testing.T) {
 			provider.ServeHTTP(w, r)
 		})
 		return gsma.New(gsma.Settings{URL: serve(t, byPhone), Account: "float", Statement: true}, client)
-	}, "incoming", "not repeated")
+	}, "incoming")
 }
