@@ -11,8 +11,8 @@ import (
 
 // WebhookCommand builds `payhub webhook`.
 func WebhookCommand(a *kit.App) *cobra.Command {
-	return kit.Group("webhook", "list and disable the webhooks of payment clients", "  payhub webhook list --tenant greenbank",
-		webhookListCommand(a), webhookDisableCommand(a))
+	return kit.Group("webhook", "list and disable webhooks, or receive events locally", "  payhub webhook list --tenant greenbank",
+		webhookListCommand(a), webhookDisableCommand(a), webhookListenCommand(a))
 }
 
 func webhookListCommand(a *kit.App) *cobra.Command {
