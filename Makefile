@@ -133,7 +133,7 @@ tidy: ## the house rules: imports, purity, sizes, docs
 generated: ## generated code is current
 	@out=$$(mktemp -d) && trap 'rm -rf "$$out"' EXIT && OUT=$$out engine/gatewaypb/generate.sh && OUT=$$out connectors/adapter/generate/run && \
 	OUT=$$out connectors/client/generate/run && \
-	for file in $$(cd "$$out" && find . -name '*.go' -o -name '*.py' -o -name '*.ts' -o -name '*.json'); do cmp "$$out/$$file" "$$file" || { echo "fix: make generate"; exit 1; }; done
+	for file in $$(cd "$$out" && find . -name '*.go' -o -name '*.py' -o -name '*.ts' -o -name '*.java' -o -name '*.json'); do cmp "$$out/$$file" "$$file" || { echo "fix: make generate"; exit 1; }; done
 
 compat: ## each command, flag, setting and route of the last release exists, or CHANGELOG.md names it
 	$(GO) test -vet=off -count=1 -run '^TestReleased' ./hub/internal/cli
@@ -155,7 +155,7 @@ generate: setup client-types ## rebuild generated code
 	connectors/adapter/generate/run
 
 .PHONY: client-types
-client-types: ## generate the types of the client libraries from the OpenAPI file of /v1
+client-types: ## generate the types and methods of the client libraries from the OpenAPI file of /v1
 	connectors/client/generate/run
 
 console: ## generate the API types of the console, and build it (needs Node.js 20.19)

@@ -47,6 +47,86 @@ type Balance struct {
 	Held decimal.Decimal `json:"held"`
 }
 
+// Batch defines model for Batch.
+type Batch struct {
+	Counts BatchCounts `json:"counts"`
+
+	// CreatedAt When the hub accepted the batch.
+	CreatedAt time.Time `json:"createdAt"`
+
+	// DuplicateOf A recent batch with some of the same payments.
+	DuplicateOf string `json:"duplicateOf,omitempty,omitzero"`
+
+	// ExecuteAt When a scheduled batch starts.
+	ExecuteAt time.Time `json:"executeAt,omitempty,omitzero"`
+
+	// FileName The name of the batch's file.
+	FileName string `json:"fileName,omitempty,omitzero"`
+
+	// HeldBatch Only in the response to a retry: the batch with those skipped rows that equal a row of another batch. It waits for an operator, because such a row may be another debt.
+	HeldBatch string `json:"heldBatch,omitempty,omitzero"`
+
+	// ID The hub's id for the batch.
+	ID string `json:"id"`
+
+	// Metadata The caller's own values. They go to no rail or account system, and the other party does not see them.
+	Metadata map[string]string `json:"metadata,omitempty,omitzero"`
+
+	// Program The batch's programme.
+	Program string `json:"program,omitempty,omitzero"`
+
+	// Purpose The code for the purpose of all rows.
+	Purpose string `json:"purpose,omitempty,omitzero"`
+
+	// RetryOf The batch in which the rows have failed.
+	RetryOf string `json:"retryOf,omitempty,omitzero"`
+
+	// State SCHEDULED: it waits for `executeAt`. HELD: it has duplicate rows, and waits for an operator. IN_PROGRESS: some rows have not ended. COMPLETED: all rows have ended, paid or not. CANCELLED: it was stopped. Values: SCHEDULED, HELD, IN_PROGRESS, COMPLETED, CANCELLED.
+	State string `json:"state"`
+
+	// Totals The sums of the rows, for each currency.
+	Totals []BatchTotal `json:"totals"`
+
+	// Warnings Only in the response that creates the batch.
+	Warnings []string `json:"warnings,omitempty,omitzero"`
+}
+
+// BatchCounts defines model for BatchCounts.
+type BatchCounts struct {
+	// Aborted The rows that have failed.
+	Aborted int `json:"aborted"`
+
+	// Blocked Those of the pending rows that cannot start, because 1,000 earlier ones wait.
+	Blocked *int `json:"blocked,omitempty"`
+
+	// Cancelled The rows that were cancelled before they started.
+	Cancelled int `json:"cancelled"`
+
+	// Committed The rows that are paid.
+	Committed int `json:"committed"`
+
+	// InDoubt The rows whose payments are IN_DOUBT.
+	InDoubt int `json:"inDoubt"`
+
+	// NotStopped The rows of a cancelled batch that are paid or may still be.
+	NotStopped *int `json:"notStopped,omitempty"`
+
+	// Pending The rows that wait or are in progress.
+	Pending int `json:"pending"`
+
+	// Refunded Those of the committed rows that were refunded, in whole or part.
+	Refunded *int `json:"refunded,omitempty"`
+
+	// Returned Those of the committed rows that have come back, in whole or part.
+	Returned *int `json:"returned,omitempty"`
+
+	// Skipped Duplicates that an approver has left out.
+	Skipped int `json:"skipped"`
+
+	// Total All rows.
+	Total int `json:"total"`
+}
+
 // BatchEventData defines model for BatchEventData.
 type BatchEventData struct {
 	// CreatedAt When the hub accepted the batch.
@@ -68,6 +148,97 @@ type BatchEventData struct {
 	RetryOf string `json:"retryOf,omitempty,omitzero"`
 }
 
+// BatchParty defines model for BatchParty.
+type BatchParty struct {
+	Address *Address `json:"address,omitempty"`
+
+	// BankCode The payee's bank on a rail, from the rail's list of codes.
+	BankCode string `json:"bankCode,omitempty,omitzero"`
+
+	// ID The identifier, such as a phone number or an account number.
+	ID string `json:"id"`
+
+	// Institution A tenant, a rail or a DFSP.
+	Institution string `json:"institution,omitempty,omitzero"`
+
+	// Name The party's name.
+	Name string `json:"name,omitempty,omitzero"`
+
+	// Type The type of the identifier. MSISDN is a phone number. Values: MSISDN, EMAIL, PERSONAL_ID, BUSINESS, DEVICE, ACCOUNT_ID, IBAN, ALIAS.
+	Type string `json:"type"`
+}
+
+// BatchPayment defines model for BatchPayment.
+type BatchPayment struct {
+	// Amount A decimal number above zero, with no more decimal places than its currency has.
+	Amount decimal.Decimal `json:"amount"`
+
+	// Currency A code of ISO 4217.
+	Currency string `json:"currency"`
+
+	// Description A text for the parties.
+	Description string      `json:"description,omitempty,omitzero"`
+	From        *BatchParty `json:"from,omitempty"`
+
+	// Reference The caller's own reference for the row.
+	Reference string     `json:"reference,omitempty,omitzero"`
+	To        BatchParty `json:"to"`
+}
+
+// BatchRequest defines model for BatchRequest.
+type BatchRequest struct {
+	// ExecuteAt When to start, at most 31 days ahead. A past time means now.
+	ExecuteAt time.Time `json:"executeAt,omitempty,omitzero"`
+
+	// Metadata The caller's own values. They go to no rail or account system, and the other party does not see them.
+	Metadata map[string]string `json:"metadata,omitempty,omitzero"`
+
+	// Payments The rows of the batch. Each becomes a payment.
+	Payments []BatchPayment `json:"payments"`
+
+	// Program A programme of the tenant's directory. Its account pays the rows without `from`.
+	Program string `json:"program,omitempty,omitzero"`
+
+	// Purpose A code for the purpose of all rows, such as SALA.
+	Purpose string `json:"purpose,omitempty,omitzero"`
+
+	// RegisteringInstitution The institution that has registered the beneficiaries. The directory's adapter gets it.
+	RegisteringInstitution string `json:"registeringInstitution,omitempty,omitzero"`
+}
+
+// BatchTotal defines model for BatchTotal.
+type BatchTotal struct {
+	// Aborted The sum of the rows that have failed.
+	Aborted decimal.Decimal `json:"aborted"`
+
+	// Committed The sum of the rows that are paid.
+	Committed decimal.Decimal `json:"committed"`
+
+	// Currency A code of ISO 4217.
+	Currency string `json:"currency"`
+
+	// Refunded The part of committed that was refunded.
+	Refunded *decimal.Decimal `json:"refunded,omitempty"`
+
+	// Returned The part of committed that has come back.
+	Returned *decimal.Decimal `json:"returned,omitempty"`
+
+	// Total The sum of all rows, as a decimal number.
+	Total decimal.Decimal `json:"total"`
+}
+
+// CheckPaymentResponse defines model for CheckPaymentResponse.
+type CheckPaymentResponse struct {
+	// Institution The other party's institution, if the payment takes no rail.
+	Institution string `json:"institution,omitempty,omitzero"`
+
+	// Kind The kind of the payment. Values: transfer, payout, collection, request.
+	Kind string `json:"kind"`
+
+	// Rail The first rail that the payment would try.
+	Rail string `json:"rail,omitempty,omitzero"`
+}
+
 // ConfirmRequest defines model for ConfirmRequest.
 type ConfirmRequest struct {
 	// ActionID The `id` of the `nextAction`. Required if that has one.
@@ -78,6 +249,34 @@ type ConfirmRequest struct {
 
 	// QuoteVersion The quote that the payer saw. Any other is a 409.
 	QuoteVersion *int `json:"quoteVersion,omitempty"`
+}
+
+// Delivery defines model for Delivery.
+type Delivery struct {
+	// Attempts The last ten.
+	Attempts []DeliveryAttempt `json:"attempts"`
+	Event    Event             `json:"event"`
+
+	// ID The id of the event.
+	ID string `json:"id"`
+
+	// NextAttemptAt When a pending delivery is tried next.
+	NextAttemptAt time.Time `json:"nextAttemptAt,omitempty,omitzero"`
+
+	// State `pending`: it will be tried. `succeeded`: the receiver responded with 2xx. `failed`: the hub has stopped trying. Values: pending, succeeded, failed.
+	State string `json:"state"`
+}
+
+// DeliveryAttempt defines model for DeliveryAttempt.
+type DeliveryAttempt struct {
+	// At When the request was sent.
+	At time.Time `json:"at"`
+
+	// Error Why the attempt has failed.
+	Error string `json:"error,omitempty,omitzero"`
+
+	// Status The receiver's HTTP status.
+	Status *int `json:"status,omitempty"`
 }
 
 // Event defines model for Event.
@@ -303,6 +502,26 @@ type PartyRequest struct {
 	Type string `json:"type"`
 }
 
+// PayeeCorrection defines model for PayeeCorrection.
+type PayeeCorrection struct {
+	Address *Address `json:"address,omitempty"`
+
+	// BankCode The payee's bank on a rail, from the rail's list of codes.
+	BankCode string `json:"bankCode,omitempty,omitzero"`
+
+	// ID The identifier, such as a phone number or an account number.
+	ID string `json:"id,omitempty,omitzero"`
+
+	// Institution A tenant, a rail or a DFSP.
+	Institution string `json:"institution,omitempty,omitzero"`
+
+	// Name The payee's name.
+	Name string `json:"name,omitempty,omitzero"`
+
+	// Type The type of the identifier. MSISDN is a phone number. Values: MSISDN, EMAIL, PERSONAL_ID, BUSINESS, DEVICE, ACCOUNT_ID, IBAN, ALIAS.
+	Type string `json:"type,omitempty,omitzero"`
+}
+
 // Payment defines model for Payment.
 type Payment struct {
 	// Amount The amount that was ordered, as a decimal number.
@@ -471,6 +690,12 @@ type Problem struct {
 	Type string `json:"type"`
 }
 
+// ProcessRequest defines model for ProcessRequest.
+type ProcessRequest struct {
+	// Variables The variables of the new instance.
+	Variables map[string]any `json:"variables,omitempty,omitzero"`
+}
+
 // Quote defines model for Quote.
 type Quote struct {
 	PayeeAmount Money `json:"payeeAmount"`
@@ -499,6 +724,37 @@ type RefundRequest struct {
 
 	// ReturnFees Also return the payment's fees.
 	ReturnFees bool `json:"returnFees,omitempty,omitzero"`
+}
+
+// RetryRequest defines model for RetryRequest.
+type RetryRequest struct {
+	// Rows The default is every row that has certainly not been paid, and was not retried before.
+	Rows []RetryRow `json:"rows,omitempty,omitzero"`
+}
+
+// RetryRow defines model for RetryRow.
+type RetryRow struct {
+	// Row The row's number in the result file. The first is 1.
+	Row int              `json:"row"`
+	To  *PayeeCorrection `json:"to,omitempty"`
+}
+
+// RotationRequest defines model for RotationRequest.
+type RotationRequest struct {
+	// OverlapSeconds How long the old secret signs too.
+	OverlapSeconds *int `json:"overlapSeconds,omitempty"`
+}
+
+// StartProcessResponse defines model for StartProcessResponse.
+type StartProcessResponse struct {
+	// ID The key of the process instance.
+	ID string `json:"id"`
+
+	// Process The id of the process.
+	Process string `json:"process"`
+
+	// Version The version that it runs.
+	Version int `json:"version"`
 }
 
 // StatementEntry defines model for StatementEntry.

@@ -10,6 +10,7 @@ import (
 
 	standardwebhooks "github.com/standard-webhooks/standard-webhooks/libraries/go"
 
+	"github.com/payhub/payhub/internal/platform/freeport"
 	"github.com/payhub/payhub/internal/testkit"
 )
 
@@ -29,7 +30,7 @@ type object = map[string]any
 //	payment:  ID KIND STATE AMOUNT
 //	entry:    PAYMENT SIDE AMOUNT
 //	event:    TYPE and the id of its payment or batch, or "-"; after each page of the feed, "next CURSOR"
-//	error:    "api STATUS CODE FIELDS", "unknown KEY", "timeout" or "signature"
+//	error:    "api STATUS CODE FIELDS", "unknown KEY", "timeout", "signature", or "other" and its text
 var clientCases = []struct {
 	name string
 	run  func(driven)
@@ -53,6 +54,44 @@ var clientCases = []struct {
 		d.expect(order, "unknown doubt", rejectWith(http.StatusRequestTimeout, ""), dropKey)
 		d.expect(order, "unknown doubt", dropResponse, rejectWith(http.StatusTooManyRequests, "3600"))
 		d.expectList(clientCommand{Call: "payments", Query: map[string]string{"reference": d.prefix + "doubt"}}, d.idOf(order))
+	}},
+	{"only the hub's own response ends a doubt", func(d driven) {
+		order := d.payout("proxied", payingWallet, "1.25")
+		d.expect(order, "unknown proxied", dropResponse, rejectWith(http.StatusNotFound, ""))
+		d.expect(order, "unknown proxied", dropResponse, rejectInJSON(http.StatusNotFound))
+		d.expect(order, "unknown proxied", dropResponse, rejectInJSON(http.StatusConflict))
+		d.expect(d.payout("proxied", payingWallet, "2.25"), "api 409 idempotency_key_reused", dropResponse)
+	}},
+	{"a stalled response times out", func(d driven) {
+		order := d.payout("stalled", payingWallet, "1.25")
+		order.Settings = &clientSettings{URL: d.settings.URL, Key: d.settings.Key, TimeoutMs: 300}
+		d.expect(order, "unknown stalled", stall, stall)
+	}},
+	{"equal amounts are one request", func(d driven) {
+		id := d.idOf(d.payout("scale", payingWallet, "10.5"))
+		d.expect(d.payout("scale", payingWallet, "10.500000"), id)
+		d.expect(d.payout("whole", payingWallet, "10.000"), "COMMITTED 10")
+	}},
+	{"a request that was never sent is a local error, without the key", func(d driven) {
+		closed, err := freeport.Address("127.0.0.1")
+		if err != nil {
+			d.Fatal(err)
+		}
+		order := d.payout("unsent", payingWallet, "1.25")
+		for url, key := range map[string]string{"http://" + closed: "hidden", closed: "hidden", d.settings.URL: "hidden\nline"} {
+			order.Settings = &clientSettings{URL: url, Key: key, TimeoutMs: 30_000}
+			if result, sent := d.do(order); !strings.HasPrefix(result.Error, "other") || strings.Contains(result.Error, "hidden") || sent != nil {
+				d.Errorf("%s gives %+v after the requests %v", url, result, sent)
+			}
+		}
+		order.Settings = &clientSettings{URL: d.settings.URL, Key: d.settings.Key + "\n", TimeoutMs: 30_000}
+		d.expect(order, "payout")
+	}},
+	{"a batch is uploaded whole in each attempt, and its result is downloaded", func(d driven) {
+		file := "request_id,payer_identifier_type,payer_identifier,payee_identifier_type,payee_identifier,payee_dfsp_id,amount,currency\n" +
+			d.prefix + "row,MSISDN," + customerPhone + ",MSISDN," + payingWallet + ",simrail,0.35,USD\n"
+		id := d.idOf(clientCommand{Call: "upload", Key: "file", Body: file}, dropResponse)
+		d.expect(clientCommand{Call: "result", ID: id}, d.prefix+"row,MSISDN", dropResponse)
 	}},
 	{"a rejection is typed, and is not repeated", func(d driven) {
 		sent := d.expect(d.payout("invalid", payingWallet, "1.255"), "api 400 invalid_request amount")

@@ -3,6 +3,7 @@ package connectors
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"io"
 	"net/http"
 	"net/http/httptest"
@@ -26,6 +27,14 @@ type clientCommand struct {
 	Body    any               `json:"body"`
 	Query   map[string]string `json:"query,omitempty"`
 	Seconds int               `json:"seconds"`
+	// Settings are those of a client for this command alone. It makes two attempts.
+	Settings *clientSettings `json:"settings,omitempty"`
+}
+
+type clientSettings struct {
+	URL       string `json:"url"`
+	Key       string `json:"key"`
+	TimeoutMs int    `json:"timeoutMs"`
 }
 
 // clientResult has the texts that the driver has read from the library's types: some fields of each object, or of the error.
@@ -99,6 +108,23 @@ func rejectWith(status int, retryAfter string) fault {
 	}
 }
 
+// rejectInJSON responds as an API gateway does, whose errors have a code too.
+func rejectInJSON(status int) fault {
+	return func(w http.ResponseWriter, _ *http.Request, _ http.Handler) {
+		w.Header().Set("Content-Type", "application/json")
+		w.WriteHeader(status)
+		fmt.Fprintf(w, `{"type":"about:blank","title":"No route","status":%d,"code":"not_found","detail":"no route"}`, status)
+	}
+}
+
+// stall begins a response, and sends no more until the client gives up.
+func stall(w http.ResponseWriter, r *http.Request, _ http.Handler) {
+	_, _ = io.Copy(io.Discard, r.Body) // The server notices a closed connection only after the body.
+	fmt.Fprint(w, `{"id":`)
+	w.(http.Flusher).Flush()
+	<-r.Context().Done()
+}
+
 func rewrite(change func(body []byte) []byte) fault {
 	return func(w http.ResponseWriter, r *http.Request, hub http.Handler) {
 		r.Header.Del("Accept-Encoding")
@@ -124,6 +150,7 @@ type driven struct {
 	*testing.T
 	// prefix makes the references of one language its own.
 	prefix   string
+	settings clientSettings
 	proxy    *faultyProxy
 	commands *json.Encoder
 	results  *json.Decoder
@@ -154,8 +181,9 @@ func runClientCases(p project, language, hub, key string, command []string) {
 		p.Fatal(err)
 	}
 	commands, results := json.NewEncoder(input), json.NewDecoder(output)
+	settings := clientSettings{URL: server.URL, Key: key, TimeoutMs: 30_000}
 	for _, c := range clientCases {
-		p.Run(c.name, func(t *testing.T) { c.run(driven{t, language + "-", proxy, commands, results}) })
+		p.Run(c.name, func(t *testing.T) { c.run(driven{t, language + "-", settings, proxy, commands, results}) })
 	}
 	input.Close()
 	if err := driver.Wait(); err != nil {

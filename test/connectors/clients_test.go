@@ -32,6 +32,15 @@ type clientLanguage struct {
 
 // Each library is packaged and installed outside the checkout. It then runs the guide's program and the cases, all on one hub.
 func TestClientLibraries(t *testing.T) {
+	testClientLibraries(t, []clientLanguage{
+		{"go", "shop/main.go", buildGoClient},
+		{"java", "Shop.java", buildJavaClient},
+		{"python", "shop.py", buildPythonClient},
+		{"typescript", "shop.ts", buildTypeScriptClient},
+	})
+}
+
+func testClientLibraries(t *testing.T, all []clientLanguage) {
 	tests, err := os.Getwd()
 	if err != nil {
 		t.Fatal(err)
@@ -40,12 +49,7 @@ func TestClientLibraries(t *testing.T) {
 	hub := "http://" + executable.Start(t, executable.Command(payhub, executable.Dev("--data", data, "--keys")...)).Addresses.HTTP
 	var languages sync.WaitGroup // The cases mostly wait.
 	defer languages.Wait()
-	for _, language := range []clientLanguage{
-		{"go", "shop/main.go", buildGoClient},
-		{"java", "Shop.java", buildJavaClient},
-		{"python", "shop.py", buildPythonClient},
-		{"typescript", "shop.ts", buildTypeScriptClient},
-	} {
+	for _, language := range all {
 		test := func(t *testing.T) {
 			p := project{t, t.TempDir(), tests}
 			// Limited keys share neither idempotency keys nor webhooks, so the languages do not meet.
@@ -55,14 +59,22 @@ func TestClientLibraries(t *testing.T) {
 			if err := json.Unmarshal([]byte(printed), &issued); err != nil {
 				t.Fatal(err)
 			}
-			p.must("env", quickJVM, "LIBRARIES=client", executable.Root()+"/connectors/package-sdks", "packages", language.name)
+			p.packageClient(language.name)
 			p.writeShop(language)
 			shop, driver := language.build(p)
 			p.runShop(shop, "HUB_URL="+hub, "API_KEY="+issued.Key)
 			runClientCases(p, language.name, hub, issued.Key, driver)
+			if language.name == "python" {
+				p.add("client/hosted.py")
+				p.must("env", "HUB_URL="+hub, "API_KEY="+issued.Key, ".venv/bin/python", "hosted.py")
+			}
 		}
 		languages.Go(func() { t.Run(language.name, test) })
 	}
+}
+
+func (p project) packageClient(language string) {
+	p.must("env", quickJVM, "LIBRARIES=client", executable.Root()+"/connectors/package-sdks", "packages", language)
 }
 
 // writeShop copies the guide's program into the project, with a free port for its webhook.
@@ -109,13 +121,21 @@ func buildGoClient(p project) (shop, driver []string) {
 	return []string{p.dir + "/bin/shop"}, []string{p.dir + "/bin/driver"}
 }
 
-func buildJavaClient(p project) (shop, driver []string) {
+// builtJackson is the version in the library's POM. A host program's parent POM may replace it.
+const builtJackson = "2.21.0"
+
+func buildJavaClient(p project) (shop, driver []string) { return buildJavaClientWith(p, builtJackson) }
+
+func buildJavaClientWith(p project, jackson string) (shop, driver []string) {
 	const library = "packages/payhub-client-0.1.0-SNAPSHOT"
 	pom, err := os.ReadFile(filepath.Join(p.dir, library+".pom"))
 	if err != nil {
 		p.Fatal(err)
 	}
-	dependencies, err := maven.Jars(p.Context(), "client", pom)
+	if !strings.Contains(string(pom), builtJackson) {
+		p.Fatal("builtJackson is not the version of the POM")
+	}
+	dependencies, err := maven.Jars(p.Context(), "client-"+jackson, []byte(strings.ReplaceAll(string(pom), builtJackson, jackson)))
 	if err != nil {
 		p.Fatal(err)
 	}
@@ -123,13 +143,16 @@ func buildJavaClient(p project) (shop, driver []string) {
 	p.add("client/Driver.java")
 	p.must("env", quickJVM, "javac", "-Xlint:all,-path", "-Werror", "-cp", classes, "-d", "classes", "Driver.java", "Shop.java")
 	p.must("sh", "-ec", "mkdir linted && cp -r Driver.java "+executable.Root()+"/connectors/client/java/src linted")
+	p.must("rm", "linted/src/main/java/payhub/client/Routes.java") // It is generated.
 	p.lint("env", quickJVM, "mvn", "-q", "-B", "-f", p.tests+"/java/pom.xml", "-Dsources="+p.dir+"/linted", "checkstyle:check")
 	return []string{"env", quickJVM, "java", "-cp", classes, "Shop"}, []string{"env", quickJVM, "java", "-cp", classes, "Driver"}
 }
 
-func buildPythonClient(p project) (shop, driver []string) {
+func buildPythonClient(p project) (shop, driver []string) { return buildPythonClientWith(p, "") }
+
+func buildPythonClientWith(p project, versions string) (shop, driver []string) {
 	tools := filepath.Dir(pythonWith(p.T))
-	p.must("sh", "-ec", "python3 -m venv --without-pip .venv && "+tools+"/pip --python .venv install -q --no-compile packages/*.whl")
+	p.must("sh", "-ec", "python3 -m venv --without-pip .venv && "+tools+"/pip --python .venv install -q --no-compile packages/*.whl "+versions)
 	p.add("client/driver.py")
 	p.add("python/ruff.toml")
 	p.must("cp", "-r", executable.Root()+"/connectors/client/python/src", ".")
@@ -146,5 +169,8 @@ func buildTypeScriptClient(p project) (shop, driver []string) {
 		sed 's/payhub-client/shop/' %[1]s/package.json >package.json
 		npm install --no-audit --no-fund --ignore-scripts --prefer-offline ./packages/*.tgz && node_modules/.bin/tsc`, library))
 	p.lintTypeScript("driver.ts", "src/*.ts")
+	p.must("sh", "-ec", `mkdir common && cd common && echo {} >package.json
+		echo "import { Client } from 'payhub-client'; new Client({ url: '' });" >old.ts
+		../node_modules/.bin/tsc --module commonjs --skipLibCheck old.ts && node old.js`)
 	return []string{"node", "dist/shop.js"}, []string{"node", "dist/driver.js"}
 }

@@ -1,16 +1,11 @@
 // Prints the schemas that the client libraries use, as an OpenAPI document. It has no enums and no constraints, because a library
 // must accept the values that a later hub adds, and only the hub validates requests.
-import { readFileSync } from 'node:fs';
 import process from 'node:process';
 
-import { parse } from 'yaml';
+import { prefix, read } from './routes.js';
 
-const roots = [
-  'PaymentRequest', 'ConfirmRequest', 'RefundRequest', 'Payment', 'Balance', 'StatementEntry', 'EventList', 'WebhookRequest', 'Webhook',
-  'Problem',
-];
-const prefix = '#/components/schemas/';
-const all = parse(readFileSync(process.argv[2], 'utf8')).components.schemas;
+const { routes, schemas: all } = read(process.argv[2]);
+const roots = ['Problem', ...routes.flatMap((route) => [route.body, route.result]).filter((name) => all[name])];
 const kept = {};
 
 // A union is awkward in most languages. So each library moves an event's data to the field that the event's type begins with.
@@ -22,7 +17,7 @@ all.Event.properties.batch = { $ref: `${prefix}BatchEventData` };
 /** Keeps an object's schema, with all that it refers to. */
 function keep(name) {
   if (kept[name]) return;
-  const { required, properties } = all[name];
+  const { required, properties = {} } = all[name];
   kept[name] = { type: 'object', required, properties: {} };
   for (const [field, schema] of Object.entries(properties)) kept[name].properties[field] = lenient(schema);
 }
@@ -35,12 +30,13 @@ function lenient(field) {
     return { $ref: field.$ref };
   }
   const schema = { ...all[name], ...field };
+  if (schema.properties) throw new Error(`an object with the fields ${Object.keys(schema.properties)} needs a schema of its own`);
   return {
     type: schema.type,
     format: schema['x-decimal'] ? 'decimal' : schema.format,
     description: [schema.description, schema.enum && `Values: ${schema.enum.join(', ')}.`].filter(Boolean).join(' ') || undefined,
     items: schema.items && { ...lenient(schema.items), description: undefined },
-    additionalProperties: schema.additionalProperties && { type: 'string' },
+    additionalProperties: schema.additionalProperties === true || (schema.additionalProperties ? { type: 'string' } : undefined),
     // In Go, an absent field is the zero value, except for a number: a refund of 0 must not become one of the whole payment.
     'x-go-type-skip-optional-pointer': schema.type === 'integer' || schema['x-decimal'] ? undefined : true,
   };

@@ -1,6 +1,9 @@
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.standardwebhooks.exceptions.WebhookVerificationException;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,8 +26,16 @@ public final class Driver {
   private static final Client HUB =
       new Client(System.getenv("HUB_URL"), System.getenv("API_KEY")).withMaxAttempts(3);
 
+  record Settings(String url, String key, int timeoutMs) {}
+
   record Command(
-      String call, String id, String key, Object body, Map<String, String> query, int seconds) {
+      String call,
+      String id,
+      String key,
+      Object body,
+      Map<String, String> query,
+      int seconds,
+      Settings settings) {
     <T> T bodyAs(Class<T> type) {
       return JSON.convertValue(body, type);
     }
@@ -53,29 +64,43 @@ public final class Driver {
       return Map.of("error", "timeout");
     } catch (WebhookVerificationException e) {
       return Map.of("error", "signature");
+    } catch (IOException | UncheckedIOException | IllegalArgumentException e) {
+      return Map.of("error", "other " + e);
     }
   }
 
-  private static List<String> run(Command c) throws WebhookVerificationException {
+  private static List<String> run(Command c) throws WebhookVerificationException, IOException {
     List<String> texts = new ArrayList<>();
+    Client hub = HUB;
+    if (c.settings() != null) {
+      hub = new Client(c.settings().url(), c.settings().key()).withMaxAttempts(2);
+      hub = hub.withTimeout(Duration.ofMillis(c.settings().timeoutMs()));
+    }
     switch (c.call()) {
-      case "create" -> texts.add(show(HUB.createPayment(c.key(), c.bodyAs(PaymentRequest.class))));
-      case "confirm" -> texts.add(show(HUB.confirm(c.id(), c.bodyAs(ConfirmRequest.class))));
-      case "cancel" -> texts.add(show(HUB.cancel(c.id())));
-      case "refund" -> texts.add(show(HUB.refund(c.id(), c.key(), c.bodyAs(RefundRequest.class))));
-      case "wait" -> texts.add(show(HUB.await(c.id(), Duration.ofSeconds(c.seconds()))));
-      case "payments" -> HUB.payments(c.query()).forEach(payment -> texts.add(show(payment)));
+      case "upload" -> {
+        byte[] file = c.bodyAs(String.class).getBytes(StandardCharsets.UTF_8);
+        texts.add(hub.uploadBatch(c.key(), new ByteArrayInputStream(file)).getId());
+      }
+      case "result" -> {
+        texts.add(new String(hub.batchResult(c.id()).readAllBytes(), StandardCharsets.UTF_8));
+      }
+      case "create" -> texts.add(show(hub.createPayment(c.key(), c.bodyAs(PaymentRequest.class))));
+      case "confirm" -> texts.add(show(hub.confirm(c.id(), c.bodyAs(ConfirmRequest.class))));
+      case "cancel" -> texts.add(show(hub.cancel(c.id())));
+      case "refund" -> texts.add(show(hub.refund(c.id(), c.key(), c.bodyAs(RefundRequest.class))));
+      case "wait" -> texts.add(show(hub.await(c.id(), Duration.ofSeconds(c.seconds()))));
+      case "payments" -> hub.payments(c.query()).forEach(payment -> texts.add(show(payment)));
       case "balance" -> {
-        var balance = HUB.balance("ACCOUNT_ID", c.id());
+        var balance = hub.balance("ACCOUNT_ID", c.id());
         texts.add(balance.getAccount() + " " + balance.getCurrency());
       }
       case "statement" -> {
-        for (var entry : HUB.statement("ACCOUNT_ID", c.id(), c.query())) {
+        for (var entry : hub.statement("ACCOUNT_ID", c.id(), c.query())) {
           texts.add(entry.getPayment() + " " + entry.getSide() + " " + entry.getAmount());
         }
       }
       case "events" -> {
-        for (var page : HUB.events(c.query())) {
+        for (var page : hub.events(c.query())) {
           page.getItems().forEach(event -> texts.add(show(event)));
           texts.add("next " + page.getNext());
         }

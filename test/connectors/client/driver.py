@@ -1,14 +1,16 @@
 """The driver of the Python client. client_cases_test.go describes what it prints."""
 
+import io
 import json
 import os
 import sys
 from collections.abc import Callable
 from typing import Any
 
+import httpx
 import payhub_client as payhub
 
-hub = payhub.Client(os.environ["HUB_URL"], os.environ["API_KEY"], max_attempts=3)
+shared = payhub.Client(os.environ["HUB_URL"], os.environ["API_KEY"], max_attempts=3)
 
 
 def _payments(*payments: payhub.Payment) -> list[str]:
@@ -22,8 +24,13 @@ def _event(event: payhub.Event) -> str:
 
 def _run(command: dict[str, Any]) -> list[str]:
     name, key, body, query = command["id"], command["key"], command["body"], command.get("query", {})
+    hub = shared
+    if s := command.get("settings"):
+        hub = payhub.Client(s["url"], s["key"], max_attempts=2, timeout=s["timeoutMs"] / 1000)
     calls: dict[str, Callable[[], list[str]]] = {
         "create": lambda: _payments(hub.create_payment(key, payhub.PaymentRequest.model_validate(body))),
+        "upload": lambda: [hub.upload_batch(key, io.BytesIO(body.encode())).id],
+        "result": lambda: [hub.batch_result(name).read().decode()],
         "confirm": lambda: _payments(hub.confirm(name, payhub.ConfirmRequest.model_validate(body))),
         "cancel": lambda: _payments(hub.cancel(name)),
         "refund": lambda: _payments(hub.refund(name, key, payhub.RefundRequest.model_validate(body))),
@@ -49,4 +56,6 @@ for line in sys.stdin:
         result = {"error": "timeout"}
     except payhub.WebhookVerificationError:
         result = {"error": "signature"}
+    except (ValueError, httpx.RequestError) as error:
+        result = {"error": f"other {error}"}
     print(json.dumps(result), flush=True)

@@ -1,5 +1,7 @@
 // The driver of the TypeScript client. client_cases_test.go describes what it prints.
 import { createInterface } from 'node:readline';
+import { Readable } from 'node:stream';
+import { text } from 'node:stream/consumers';
 
 import * as payhub from 'payhub-client';
 
@@ -10,9 +12,10 @@ interface Command {
   body: unknown;
   query?: payhub.Query;
   seconds: number;
+  settings?: payhub.ClientOptions;
 }
 
-const hub = new payhub.Client({ url: process.env.HUB_URL ?? '', key: process.env.API_KEY, maxAttempts: 3 });
+const shared = new payhub.Client({ url: process.env.HUB_URL ?? '', key: process.env.API_KEY, maxAttempts: 3 });
 
 const payment = (p: payhub.Payment): string[] => [`${p.id} ${p.kind} ${p.state} ${p.amount}`];
 const event = (e: payhub.Event): string => `${e.type} ${(e.payment ?? e.batch)?.id ?? '-'}`;
@@ -23,8 +26,13 @@ async function all<T>(items: AsyncIterable<T>, show: (item: T) => string[]): Pro
   return texts;
 }
 
-async function run({ call, id, key, body, query = {}, seconds }: Command): Promise<string[]> {
+async function run({ call, id, key, body, query = {}, seconds, settings }: Command): Promise<string[]> {
+  const hub = settings ? new payhub.Client({ ...settings, maxAttempts: 2 }) : shared;
   switch (call) {
+    case 'upload':
+      return [(await hub.uploadBatch(key, Readable.from([body]))).id];
+    case 'result':
+      return [await text(await hub.batchResult(id))];
     case 'create':
       return payment(await hub.createPayment(key, body as payhub.PaymentRequest));
     case 'confirm':
@@ -44,7 +52,7 @@ async function run({ call, id, key, body, query = {}, seconds }: Command): Promi
     case 'events':
       return all(hub.events(query), (page) => [...page.items.map(event), `next ${page.next}`]);
     default:
-      return [event(payhub.verifyWebhook(key, body as string, query))];
+      return [event(payhub.verifyWebhook(key, Buffer.from(body as string), query))];
   }
 }
 
@@ -55,7 +63,7 @@ function describe(error: unknown): string {
   if (error instanceof payhub.UnknownOutcomeError) return `unknown ${error.idempotencyKey ?? ''}`;
   if (error instanceof payhub.WaitTimeoutError) return 'timeout';
   if (error instanceof payhub.WebhookVerificationError) return 'signature';
-  throw error;
+  return `other ${String(error)}`;
 }
 
 for await (const line of createInterface({ input: process.stdin })) {

@@ -5,15 +5,16 @@ import type { Event } from './generated/types.js';
 /** An event as the hub sends it. */
 export type WireEvent = Pick<Event, 'id' | 'type' | 'timestamp'> & { data: unknown };
 
-/** Returns the event of a delivery, or throws a WebhookVerificationError. `body` must be the text as it came. */
+/** Returns the event of a delivery, or throws a WebhookVerificationError. `body` must be as it came. */
 export function verifyWebhook(
   secret: string,
-  body: string,
+  body: string | Uint8Array,
   headers: Headers | Record<string, string | string[] | undefined>,
 ): Event {
   const entries = headers instanceof Headers ? [...headers] : Object.entries(headers);
   const texts = Object.fromEntries(entries.map(([name, value]) => [name, String(value ?? '')]));
-  return eventOf(new Webhook(secret).verify(body, texts) as WireEvent);
+  const text = typeof body === 'string' ? body : Buffer.from(body).toString();
+  return eventOf(new Webhook(secret).verify(text, texts) as WireEvent);
 }
 
 /** Moves an event's data to `payment` or `batch`. An event of a later hub may have neither. */

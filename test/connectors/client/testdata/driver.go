@@ -6,12 +6,16 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"iter"
 	"log"
 	"net/http"
 	"net/url"
 	"os"
+	"strings"
 	"time"
+
+	"github.com/shopspring/decimal"
 
 	"github.com/payhub/payhub/connectors/client"
 )
@@ -21,6 +25,10 @@ type command struct {
 	Body          json.RawMessage
 	Query         map[string]string
 	Seconds       time.Duration
+	Settings      *struct {
+		URL, Key  string
+		TimeoutMs time.Duration
+	}
 }
 
 var (
@@ -29,6 +37,7 @@ var (
 )
 
 func main() {
+	decimal.MarshalJSONWithoutQuotes = true // A host program may set this.
 	for input := json.NewDecoder(os.Stdin); input.More(); {
 		var c command
 		if err := input.Decode(&c); err != nil {
@@ -51,7 +60,21 @@ func run(ctx context.Context, c command) ([]string, error) {
 		query.Set(name, value)
 		header.Set(name, value)
 	}
+	hub := hub
+	if s := c.Settings; s != nil {
+		hub = &client.Client{URL: s.URL, Key: s.Key, MaxAttempts: 2, Timeout: s.TimeoutMs * time.Millisecond}
+	}
 	switch c.Call {
+	case "upload":
+		batch, err := hub.UploadBatch(ctx, c.Key, strings.NewReader(bodyOf[string](c)))
+		return []string{batch.ID}, err
+	case "result":
+		file, err := hub.BatchResult(ctx, c.ID)
+		if err != nil {
+			return nil, err
+		}
+		text, err := io.ReadAll(file)
+		return []string{string(text)}, err
 	case "create":
 		return one(hub.CreatePayment(ctx, c.Key, bodyOf[client.PaymentRequest](c)))
 	case "confirm":
@@ -135,5 +158,8 @@ func describe(err error) string {
 	if errors.Is(err, context.DeadlineExceeded) {
 		return "timeout"
 	}
-	return err.Error()
+	if errors.Is(err, errSignature) {
+		return "signature"
+	}
+	return "other " + err.Error()
 }

@@ -3,12 +3,13 @@
 from standardwebhooks import WebhookVerificationError
 
 from .api_types import ConfirmRequest, Event, PartyRequest, Payment, PaymentRequest, RefundRequest, WebhookRequest
-from .client import Client
+from .client import AsyncClient, Client
 from .errors import ApiError, UnknownOutcomeError, WaitTimeoutError
 from .events import verify_webhook
 
 __all__ = [
     "ApiError",
+    "AsyncClient",
     "Client",
     "ConfirmRequest",
     "Event",

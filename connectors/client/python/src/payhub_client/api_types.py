@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from decimal import Decimal
+from typing import Any
 
 from payhub_client.message import Message
 from pydantic import AwareDatetime
@@ -36,6 +37,31 @@ class Balance(Message):
     """What the holder can spend now."""
 
 
+class BatchCounts(Message):
+    total: int
+    """All rows."""
+    committed: int
+    """The rows that are paid."""
+    aborted: int
+    """The rows that have failed."""
+    in_doubt: int
+    """The rows whose payments are IN_DOUBT."""
+    pending: int
+    """The rows that wait or are in progress."""
+    cancelled: int
+    """The rows that were cancelled before they started."""
+    skipped: int
+    """Duplicates that an approver has left out."""
+    returned: int | None = None
+    """Those of the committed rows that have come back, in whole or part."""
+    refunded: int | None = None
+    """Those of the committed rows that were refunded, in whole or part."""
+    blocked: int | None = None
+    """Those of the pending rows that cannot start, because 1,000 earlier ones wait."""
+    not_stopped: int | None = None
+    """The rows of a cancelled batch that are paid or may still be."""
+
+
 class BatchEventData(Message):
     id: str
     """The id of the batch."""
@@ -51,6 +77,72 @@ class BatchEventData(Message):
     """When the hub accepted the batch."""
 
 
+class BatchParty(Message):
+    type: str
+    """The type of the identifier. MSISDN is a phone number. Values: MSISDN, EMAIL, PERSONAL_ID, BUSINESS, DEVICE, ACCOUNT_ID, IBAN, ALIAS."""
+    id: str
+    """The identifier, such as a phone number or an account number."""
+    institution: str | None = None
+    """A tenant, a rail or a DFSP."""
+    name: str | None = None
+    """The party's name."""
+    bank_code: str | None = None
+    """The payee's bank on a rail, from the rail's list of codes."""
+    address: Address | None = None
+
+
+class BatchPayment(Message):
+    from_: BatchParty | None = None
+    to: BatchParty
+    amount: Decimal
+    """A decimal number above zero, with no more decimal places than its currency has."""
+    currency: str
+    """A code of ISO 4217."""
+    description: str | None = None
+    """A text for the parties."""
+    reference: str | None = None
+    """The caller's own reference for the row."""
+
+
+class BatchRequest(Message):
+    payments: list[BatchPayment]
+    """The rows of the batch. Each becomes a payment."""
+    purpose: str | None = None
+    """A code for the purpose of all rows, such as SALA."""
+    metadata: dict[str, str] | None = None
+    """The caller's own values. They go to no rail or account system, and the other party does not see them."""
+    execute_at: AwareDatetime | None = None
+    """When to start, at most 31 days ahead. A past time means now."""
+    program: str | None = None
+    """A programme of the tenant's directory. Its account pays the rows without `from`."""
+    registering_institution: str | None = None
+    """The institution that has registered the beneficiaries. The directory's adapter gets it."""
+
+
+class BatchTotal(Message):
+    currency: str
+    """A code of ISO 4217."""
+    total: Decimal
+    """The sum of all rows, as a decimal number."""
+    committed: Decimal
+    """The sum of the rows that are paid."""
+    aborted: Decimal
+    """The sum of the rows that have failed."""
+    returned: Decimal | None = None
+    """The part of committed that has come back."""
+    refunded: Decimal | None = None
+    """The part of committed that was refunded."""
+
+
+class CheckPaymentResponse(Message):
+    kind: str
+    """The kind of the payment. Values: transfer, payout, collection, request."""
+    rail: str | None = None
+    """The first rail that the payment would try."""
+    institution: str | None = None
+    """The other party's institution, if the payment takes no rail."""
+
+
 class ConfirmRequest(Message):
     quote_version: int | None = None
     """The quote that the payer saw. Any other is a 409."""
@@ -58,6 +150,15 @@ class ConfirmRequest(Message):
     """The payer's one-time password."""
     action_id: str | None = None
     """The `id` of the `nextAction`. Required if that has one."""
+
+
+class DeliveryAttempt(Message):
+    at: AwareDatetime
+    """When the request was sent."""
+    status: int | None = None
+    """The receiver's HTTP status."""
+    error: str | None = None
+    """Why the attempt has failed."""
 
 
 class Failure(Message):
@@ -176,6 +277,20 @@ class PartyRequest(Message):
     address: Address | None = None
 
 
+class PayeeCorrection(Message):
+    type: str | None = None
+    """The type of the identifier. MSISDN is a phone number. Values: MSISDN, EMAIL, PERSONAL_ID, BUSINESS, DEVICE, ACCOUNT_ID, IBAN, ALIAS."""
+    id: str | None = None
+    """The identifier, such as a phone number or an account number."""
+    institution: str | None = None
+    """A tenant, a rail or a DFSP."""
+    name: str | None = None
+    """The payee's name."""
+    bank_code: str | None = None
+    """The payee's bank on a rail, from the rail's list of codes."""
+    address: Address | None = None
+
+
 class PaymentRequest(Message):
     from_: PartyRequest | None = None
     to: PartyRequest
@@ -239,6 +354,11 @@ class Problem(Message):
     """The invalid fields of the request."""
 
 
+class ProcessRequest(Message):
+    variables: dict[str, Any] | None = None
+    """The variables of the new instance."""
+
+
 class Quote(Message):
     version: int
     """Changes with the quote. Pass it as `quoteVersion` to confirm only this quote."""
@@ -259,6 +379,26 @@ class RefundRequest(Message):
     """The caller's own reference for the refund."""
     metadata: dict[str, str] | None = None
     """The caller's own values. They go to no rail or account system, and the other party does not see them."""
+
+
+class RetryRow(Message):
+    row: int
+    """The row's number in the result file. The first is 1."""
+    to: PayeeCorrection | None = None
+
+
+class RotationRequest(Message):
+    overlap_seconds: int | None = None
+    """How long the old secret signs too."""
+
+
+class StartProcessResponse(Message):
+    id: str
+    """The key of the process instance."""
+    process: str
+    """The id of the process."""
+    version: int
+    """The version that it runs."""
 
 
 class StatementEntry(Message):
@@ -315,6 +455,36 @@ class WebhookRequest(Message):
     """A response with the status 410 disables the webhook."""
     headers: dict[str, str] | None = None
     """Further headers of each delivery, such as the receiver's `Authorization`. The hub stores their values encrypted, and never shows them. Together with `url`, they may have about 600 bytes."""
+
+
+class Batch(Message):
+    id: str
+    """The hub's id for the batch."""
+    state: str
+    """SCHEDULED: it waits for `executeAt`. HELD: it has duplicate rows, and waits for an operator. IN_PROGRESS: some rows have not ended. COMPLETED: all rows have ended, paid or not. CANCELLED: it was stopped. Values: SCHEDULED, HELD, IN_PROGRESS, COMPLETED, CANCELLED."""
+    purpose: str | None = None
+    """The code for the purpose of all rows."""
+    metadata: dict[str, str] | None = None
+    """The caller's own values. They go to no rail or account system, and the other party does not see them."""
+    retry_of: str | None = None
+    """The batch in which the rows have failed."""
+    file_name: str | None = None
+    """The name of the batch's file."""
+    program: str | None = None
+    """The batch's programme."""
+    held_batch: str | None = None
+    """Only in the response to a retry: the batch with those skipped rows that equal a row of another batch. It waits for an operator, because such a row may be another debt."""
+    counts: BatchCounts
+    totals: list[BatchTotal]
+    """The sums of the rows, for each currency."""
+    duplicate_of: str | None = None
+    """A recent batch with some of the same payments."""
+    warnings: list[str] | None = None
+    """Only in the response that creates the batch."""
+    execute_at: AwareDatetime | None = None
+    """When a scheduled batch starts."""
+    created_at: AwareDatetime
+    """When the hub accepted the batch."""
 
 
 class FailedStart(Message):
@@ -397,6 +567,11 @@ class Payment(Message):
     """When the payment became final."""
 
 
+class RetryRequest(Message):
+    rows: list[RetryRow] | None = None
+    """The default is every row that has certainly not been paid, and was not retried before."""
+
+
 class Event(Message):
     id: str
     """Is the same in each delivery, so a receiver can drop duplicates by it."""
@@ -415,3 +590,15 @@ class EventList(Message):
     """Always present. Store it together with the effects of the items."""
     has_more: bool
     """If true, continue at once, even after an empty page."""
+
+
+class Delivery(Message):
+    id: str
+    """The id of the event."""
+    event: Event
+    state: str
+    """`pending`: it will be tried. `succeeded`: the receiver responded with 2xx. `failed`: the hub has stopped trying. Values: pending, succeeded, failed."""
+    attempts: list[DeliveryAttempt]
+    """The last ten."""
+    next_attempt_at: AwareDatetime | None = None
+    """When a pending delivery is tried next."""

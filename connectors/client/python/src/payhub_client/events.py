@@ -1,7 +1,6 @@
 """The events of webhooks and of the feed."""
 
-from collections.abc import Mapping
-from typing import Any
+from collections.abc import Mapping, Sequence
 
 from standardwebhooks import Webhook
 
@@ -10,10 +9,17 @@ from .api_types import Event
 
 def verify_webhook(secret: str, body: bytes, headers: Mapping[str, str]) -> Event:
     """Returns the event of a delivery, or raises WebhookVerificationError. `body` must be the bytes as they came."""
-    return event_of(Webhook(secret).verify(body, dict(headers)))
+    event = Webhook(secret).verify(body, dict(headers))
+    move_data(event, [])
+    return Event.model_validate(event)
 
 
-def event_of(fields: dict[str, Any]) -> Event:
-    """Moves an event's data to `payment` or `batch`. An event of a later hub may have neither."""
-    subject = fields["type"].partition(".")[0]
-    return Event.model_validate({subject: fields.get("data"), **fields})
+def move_data(value: object, path: Sequence[str]) -> None:
+    """Moves the data of the events at a path to `payment` or `batch`. An event of a later hub may have neither."""
+    if isinstance(value, list):
+        for item in value:
+            move_data(item, path)
+    elif isinstance(value, dict) and path:
+        move_data(value.get(path[0]), path[1:])
+    elif isinstance(value, dict):
+        value.setdefault(value["type"].partition(".")[0], value.get("data"))

@@ -23,8 +23,12 @@ class Message(BaseModel):
         return super().__new__(cls)
 
     @field_serializer("*", mode="wrap", when_used="json")
-    def _without_exponent(self, value: object, serialize: SerializerFunctionWrapHandler) -> object:
-        return format(value, "f") if isinstance(value, Decimal) else serialize(value)
+    def _plain_amount(self, value: object, serialize: SerializerFunctionWrapHandler) -> object:
+        """Equal amounts must make the same request. `normalize` would round to the program's decimal context."""
+        if not isinstance(value, Decimal):
+            return serialize(value)
+        text = format(value, "f")
+        return text.rstrip("0").removesuffix(".") if "." in text else text
 
     def to_wire(self) -> dict[str, Any]:
         """Returns the message as the API has it."""

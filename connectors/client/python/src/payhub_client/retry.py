@@ -1,56 +1,56 @@
-"""Sends a request until its outcome is known."""
+"""Decides whether a call is repeated, and which error ends it."""
 
 import random
-import time
-from typing import Any
 
 import httpx
 
+from .call import Call
 from .errors import ApiError, UnknownOutcomeError
 
-# These concern the request itself, so an earlier attempt whose response was lost has had the same status.
-# A conflict does so only with an idempotency key. Without one, the lost attempt may have caused it.
+# From the hub, these concern the request itself, so an earlier attempt whose response was lost has had the same status.
+# A conflict does so only with an idempotency key. Without one, or for a deletion, the lost attempt may have caused it.
 CONCLUSIVE_STATUSES = {400, 404, 405, 410, 413, 415, 422}
+NEVER_SENT = (httpx.ConnectError, httpx.ConnectTimeout, httpx.PoolTimeout, httpx.UnsupportedProtocol)
 FIRST_BACKOFF_SECONDS = 0.25
 # A longer Retry-After ends the call.
 MAX_BACKOFF_SECONDS = 60
 
 
-def send(http: httpx.Client, request: httpx.Request, max_attempts: int) -> dict[str, Any]:
-    """Returns the JSON object of the response."""
-    key = request.headers.get("Idempotency-Key")
-    may_have_run = False
-    attempt = 0
-    while True:
-        attempt += 1
-        status, retry_after = 0, 0
-        failure: Exception
-        try:
-            response = http.send(request, follow_redirects=False)
-            if response.is_success:
-                return {} if response.status_code == httpx.codes.NO_CONTENT else dict(response.json())
-            status, retry_after, failure = response.status_code, _retry_after(response), ApiError(response)
-        except (httpx.RequestError, ValueError) as error:
-            failure = error
-        if status in CONCLUSIVE_STATUSES or (status == httpx.codes.CONFLICT and key):
+class Attempts:
+    """The attempts of one call."""
+
+    FAILURES = (ApiError, httpx.RequestError, ValueError)
+
+    def __init__(self, call: Call, most: int) -> None:
+        self._call = call
+        self._most = most
+        self._count = 0
+        self._may_have_run = False
+        self._retry_after = 0
+
+    def content(self, response: httpx.Response) -> bytes:
+        """Returns the body of a success, or raises ApiError."""
+        if response.is_success:
+            return response.content
+        seconds = response.headers.get("Retry-After", "")
+        self._retry_after = int(seconds) if seconds.isdecimal() else 0  # The hub sends no date.
+        raise ApiError(response)
+
+    def backoff(self, failure: Exception) -> float:
+        """Returns the seconds until the next attempt, or raises the error of the call."""
+        self._count += 1
+        status, code, retry_after = 0, "", 0
+        if isinstance(failure, ApiError):
+            status, code, retry_after = failure.status, failure.code, self._retry_after
+        is_keyed_conflict = status == httpx.codes.CONFLICT and self._call.key
+        if code and self._call.method != "DELETE" and (status in CONCLUSIVE_STATUSES or is_keyed_conflict):
             raise failure
         is_lost = status in (0, httpx.codes.REQUEST_TIMEOUT) or status >= httpx.codes.INTERNAL_SERVER_ERROR
-        may_have_run = may_have_run or (is_lost and request.method != "GET")
+        self._may_have_run |= is_lost and self._call.method != "GET" and not isinstance(failure, NEVER_SENT)
         is_transient = is_lost or status == httpx.codes.TOO_MANY_REQUESTS
-        if is_transient and attempt < max_attempts and retry_after <= MAX_BACKOFF_SECONDS:
-            time.sleep(max(_backoff(attempt), retry_after))
-        elif may_have_run:
-            raise UnknownOutcomeError(key, failure) from failure
-        else:
-            raise failure
-
-
-def _retry_after(response: httpx.Response) -> int:
-    seconds = response.headers.get("Retry-After", "")
-    return int(seconds) if seconds.isdecimal() else 0  # The hub sends no date.
-
-
-def _backoff(attempt: int) -> float:
-    """Doubles up to 8 seconds, with jitter."""
-    most = FIRST_BACKOFF_SECONDS * (1 << min(attempt - 1, 5))
-    return random.uniform(most / 2, most)
+        if is_transient and self._count < self._most and retry_after <= MAX_BACKOFF_SECONDS:
+            longest = FIRST_BACKOFF_SECONDS * (1 << min(self._count - 1, 5))  # It doubles up to 8 seconds.
+            return max(random.uniform(longest / 2, longest), retry_after)
+        if self._may_have_run:
+            raise UnknownOutcomeError(self._call.key, failure) from failure
+        raise failure

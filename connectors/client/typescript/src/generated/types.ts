@@ -39,6 +39,67 @@ export interface components {
              */
             available: string;
         };
+        Batch: {
+            /** @description The hub's id for the batch. */
+            id: string;
+            /** @description SCHEDULED: it waits for `executeAt`. HELD: it has duplicate rows, and waits for an operator. IN_PROGRESS: some rows have not ended. COMPLETED: all rows have ended, paid or not. CANCELLED: it was stopped. Values: SCHEDULED, HELD, IN_PROGRESS, COMPLETED, CANCELLED. */
+            state: string;
+            /** @description The code for the purpose of all rows. */
+            purpose?: string;
+            /** @description The caller's own values. They go to no rail or account system, and the other party does not see them. */
+            metadata?: {
+                [key: string]: string;
+            };
+            /** @description The batch in which the rows have failed. */
+            retryOf?: string;
+            /** @description The name of the batch's file. */
+            fileName?: string;
+            /** @description The batch's programme. */
+            program?: string;
+            /** @description Only in the response to a retry: the batch with those skipped rows that equal a row of another batch. It waits for an operator, because such a row may be another debt. */
+            heldBatch?: string;
+            counts: components["schemas"]["BatchCounts"];
+            /** @description The sums of the rows, for each currency. */
+            totals: components["schemas"]["BatchTotal"][];
+            /** @description A recent batch with some of the same payments. */
+            duplicateOf?: string;
+            /** @description Only in the response that creates the batch. */
+            warnings?: string[];
+            /**
+             * Format: date-time
+             * @description When a scheduled batch starts.
+             */
+            executeAt?: string;
+            /**
+             * Format: date-time
+             * @description When the hub accepted the batch.
+             */
+            createdAt: string;
+        };
+        BatchCounts: {
+            /** @description All rows. */
+            total: number;
+            /** @description The rows that are paid. */
+            committed: number;
+            /** @description The rows that have failed. */
+            aborted: number;
+            /** @description The rows whose payments are IN_DOUBT. */
+            inDoubt: number;
+            /** @description The rows that wait or are in progress. */
+            pending: number;
+            /** @description The rows that were cancelled before they started. */
+            cancelled: number;
+            /** @description Duplicates that an approver has left out. */
+            skipped: number;
+            /** @description Those of the committed rows that have come back, in whole or part. */
+            returned?: number;
+            /** @description Those of the committed rows that were refunded, in whole or part. */
+            refunded?: number;
+            /** @description Those of the pending rows that cannot start, because 1,000 earlier ones wait. */
+            blocked?: number;
+            /** @description The rows of a cancelled batch that are paid or may still be. */
+            notStopped?: number;
+        };
         BatchEventData: {
             /** @description The id of the batch. */
             id: string;
@@ -58,6 +119,90 @@ export interface components {
              */
             createdAt: string;
         };
+        BatchParty: {
+            /** @description The type of the identifier. MSISDN is a phone number. Values: MSISDN, EMAIL, PERSONAL_ID, BUSINESS, DEVICE, ACCOUNT_ID, IBAN, ALIAS. */
+            type: string;
+            /** @description The identifier, such as a phone number or an account number. */
+            id: string;
+            /** @description A tenant, a rail or a DFSP. */
+            institution?: string;
+            /** @description The party's name. */
+            name?: string;
+            /** @description The payee's bank on a rail, from the rail's list of codes. */
+            bankCode?: string;
+            address?: components["schemas"]["Address"];
+        };
+        BatchPayment: {
+            from?: components["schemas"]["BatchParty"];
+            to: components["schemas"]["BatchParty"];
+            /**
+             * Format: decimal
+             * @description A decimal number above zero, with no more decimal places than its currency has.
+             */
+            amount: string;
+            /** @description A code of ISO 4217. */
+            currency: string;
+            /** @description A text for the parties. */
+            description?: string;
+            /** @description The caller's own reference for the row. */
+            reference?: string;
+        };
+        BatchRequest: {
+            /** @description The rows of the batch. Each becomes a payment. */
+            payments: components["schemas"]["BatchPayment"][];
+            /** @description A code for the purpose of all rows, such as SALA. */
+            purpose?: string;
+            /** @description The caller's own values. They go to no rail or account system, and the other party does not see them. */
+            metadata?: {
+                [key: string]: string;
+            };
+            /**
+             * Format: date-time
+             * @description When to start, at most 31 days ahead. A past time means now.
+             */
+            executeAt?: string;
+            /** @description A programme of the tenant's directory. Its account pays the rows without `from`. */
+            program?: string;
+            /** @description The institution that has registered the beneficiaries. The directory's adapter gets it. */
+            registeringInstitution?: string;
+        };
+        BatchTotal: {
+            /** @description A code of ISO 4217. */
+            currency: string;
+            /**
+             * Format: decimal
+             * @description The sum of all rows, as a decimal number.
+             */
+            total: string;
+            /**
+             * Format: decimal
+             * @description The sum of the rows that are paid.
+             */
+            committed: string;
+            /**
+             * Format: decimal
+             * @description The sum of the rows that have failed.
+             */
+            aborted: string;
+            /**
+             * Format: decimal
+             * @description The part of committed that has come back.
+             */
+            returned?: string;
+            /**
+             * Format: decimal
+             * @description The part of committed that was refunded.
+             */
+            refunded?: string;
+        };
+        CheckPaymentResponse: {
+            /** @description The kind of the payment. Values: transfer, payout, collection, request. */
+            kind: string;
+            /** @description The first rail that the payment would try. */
+            rail?: string;
+            /** @description The other party's institution, if the payment takes no rail. */
+            institution?: string;
+        };
         ConfirmRequest: {
             /** @description The quote that the payer saw. Any other is a 409. */
             quoteVersion?: number;
@@ -65,6 +210,31 @@ export interface components {
             otp?: string;
             /** @description The `id` of the `nextAction`. Required if that has one. */
             actionId?: string;
+        };
+        Delivery: {
+            /** @description The id of the event. */
+            id: string;
+            event: components["schemas"]["Event"];
+            /** @description `pending`: it will be tried. `succeeded`: the receiver responded with 2xx. `failed`: the hub has stopped trying. Values: pending, succeeded, failed. */
+            state: string;
+            /** @description The last ten. */
+            attempts: components["schemas"]["DeliveryAttempt"][];
+            /**
+             * Format: date-time
+             * @description When a pending delivery is tried next.
+             */
+            nextAttemptAt?: string;
+        };
+        DeliveryAttempt: {
+            /**
+             * Format: date-time
+             * @description When the request was sent.
+             */
+            at: string;
+            /** @description The receiver's HTTP status. */
+            status?: number;
+            /** @description Why the attempt has failed. */
+            error?: string;
         };
         Event: {
             /** @description Is the same in each delivery, so a receiver can drop duplicates by it. */
@@ -235,6 +405,19 @@ export interface components {
             };
             address?: components["schemas"]["Address"];
         };
+        PayeeCorrection: {
+            /** @description The type of the identifier. MSISDN is a phone number. Values: MSISDN, EMAIL, PERSONAL_ID, BUSINESS, DEVICE, ACCOUNT_ID, IBAN, ALIAS. */
+            type?: string;
+            /** @description The identifier, such as a phone number or an account number. */
+            id?: string;
+            /** @description A tenant, a rail or a DFSP. */
+            institution?: string;
+            /** @description The payee's name. */
+            name?: string;
+            /** @description The payee's bank on a rail, from the rail's list of codes. */
+            bankCode?: string;
+            address?: components["schemas"]["Address"];
+        };
         Payment: {
             /** @description The hub's id for the payment. */
             id: string;
@@ -385,6 +568,12 @@ export interface components {
             /** @description The invalid fields of the request. */
             errors?: components["schemas"]["FieldError"][];
         };
+        ProcessRequest: {
+            /** @description The variables of the new instance. */
+            variables?: {
+                [key: string]: unknown;
+            };
+        };
         Quote: {
             /** @description Changes with the quote. Pass it as `quoteVersion` to confirm only this quote. */
             version: number;
@@ -409,6 +598,27 @@ export interface components {
             metadata?: {
                 [key: string]: string;
             };
+        };
+        RetryRequest: {
+            /** @description The default is every row that has certainly not been paid, and was not retried before. */
+            rows?: components["schemas"]["RetryRow"][];
+        };
+        RetryRow: {
+            /** @description The row's number in the result file. The first is 1. */
+            row: number;
+            to?: components["schemas"]["PayeeCorrection"];
+        };
+        RotationRequest: {
+            /** @description How long the old secret signs too. */
+            overlapSeconds?: number;
+        };
+        StartProcessResponse: {
+            /** @description The key of the process instance. */
+            id: string;
+            /** @description The id of the process. */
+            process: string;
+            /** @description The version that it runs. */
+            version: number;
         };
         StatementEntry: {
             /** @description The id of the payment. */
@@ -483,8 +693,17 @@ export interface components {
 }
 export type Address = components['schemas']['Address'];
 export type Balance = components['schemas']['Balance'];
+export type Batch = components['schemas']['Batch'];
+export type BatchCounts = components['schemas']['BatchCounts'];
 export type BatchEventData = components['schemas']['BatchEventData'];
+export type BatchParty = components['schemas']['BatchParty'];
+export type BatchPayment = components['schemas']['BatchPayment'];
+export type BatchRequest = components['schemas']['BatchRequest'];
+export type BatchTotal = components['schemas']['BatchTotal'];
+export type CheckPaymentResponse = components['schemas']['CheckPaymentResponse'];
 export type ConfirmRequest = components['schemas']['ConfirmRequest'];
+export type Delivery = components['schemas']['Delivery'];
+export type DeliveryAttempt = components['schemas']['DeliveryAttempt'];
 export type Event = components['schemas']['Event'];
 export type EventList = components['schemas']['EventList'];
 export type FailedStart = components['schemas']['FailedStart'];
@@ -497,12 +716,18 @@ export type Money = components['schemas']['Money'];
 export type NextAction = components['schemas']['NextAction'];
 export type Party = components['schemas']['Party'];
 export type PartyRequest = components['schemas']['PartyRequest'];
+export type PayeeCorrection = components['schemas']['PayeeCorrection'];
 export type Payment = components['schemas']['Payment'];
 export type PaymentRequest = components['schemas']['PaymentRequest'];
 export type PaymentReturn = components['schemas']['PaymentReturn'];
 export type Problem = components['schemas']['Problem'];
+export type ProcessRequest = components['schemas']['ProcessRequest'];
 export type Quote = components['schemas']['Quote'];
 export type RefundRequest = components['schemas']['RefundRequest'];
+export type RetryRequest = components['schemas']['RetryRequest'];
+export type RetryRow = components['schemas']['RetryRow'];
+export type RotationRequest = components['schemas']['RotationRequest'];
+export type StartProcessResponse = components['schemas']['StartProcessResponse'];
 export type StatementEntry = components['schemas']['StatementEntry'];
 export type Webhook = components['schemas']['Webhook'];
 export type WebhookRequest = components['schemas']['WebhookRequest'];

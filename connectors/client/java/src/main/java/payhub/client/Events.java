@@ -6,6 +6,7 @@ import com.standardwebhooks.Webhook;
 import com.standardwebhooks.exceptions.EmptyWebhookSecretException;
 import com.standardwebhooks.exceptions.WebhookVerificationException;
 import java.net.http.HttpHeaders;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import payhub.client.model.Event;
@@ -22,13 +23,20 @@ public final class Events {
     } catch (EmptyWebhookSecretException e) {
       throw new IllegalArgumentException("the webhook's secret is empty", e);
     }
-    return Json.convert(moveData(Json.parse(body)), Event.class);
+    JsonNode event = Json.parse(body.getBytes(StandardCharsets.UTF_8), JsonNode.class);
+    moveData(event, "");
+    return Json.convert(event, Event.class);
   }
 
-  /** Moves an event's data to its payment or batch. An event of a later hub may have neither. */
-  static JsonNode moveData(JsonNode event) {
-    String subject = event.path("type").asText().split("\\.")[0];
-    ((ObjectNode) event).putIfAbsent(subject, event.get("data"));
-    return event;
+  /** Moves the data of the events at a path to their payment or batch, if they have one. */
+  static void moveData(JsonNode value, String path) {
+    if (value.isArray()) {
+      value.forEach(item -> moveData(item, path));
+    } else if (!path.isEmpty()) {
+      String[] names = (path + ".").split("\\.", 2);
+      moveData(value.path(names[0]), names[1].replaceFirst("\\.$", ""));
+    } else if (value instanceof ObjectNode event) {
+      event.putIfAbsent(event.path("type").asText().split("\\.")[0], event.get("data"));
+    }
   }
 }

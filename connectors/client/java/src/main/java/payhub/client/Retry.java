@@ -1,43 +1,53 @@
 package payhub.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.NullNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.ConnectException;
 import java.net.http.HttpClient;
+import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import javax.net.ssl.SSLHandshakeException;
 import payhub.client.model.Problem;
 
 /** Sends a request until its outcome is known. */
-record Retry(HttpClient http, int maxAttempts) {
-  // These concern the request itself, so an earlier attempt whose response was lost has had the
-  // same status. A conflict does so only with an idempotency key. Without one, the lost attempt may
-  // have caused it.
+record Retry(HttpClient http, int maxAttempts, Duration timeout) {
+  // From the hub, these concern the request itself, so an earlier attempt whose response was lost
+  // has had the same status. A conflict does so only with an idempotency key. Without one, or for a
+  // deletion, the lost attempt may have caused it.
   private static final Set<Integer> CONCLUSIVE = Set.of(400, 404, 405, 410, 413, 415, 422);
   private static final long FIRST_BACKOFF_MILLIS = 250;
   // A longer Retry-After ends the call.
   private static final long MAX_BACKOFF_MILLIS = 60_000;
 
   /** The outcome of one request. Its status is 0 without a whole response. */
-  private record Attempt(JsonNode value, RuntimeException failure, int status, long retryAfter) {}
+  private record Attempt<T>(T value, RuntimeException failure, int status, long retryAfter) {}
 
-  JsonNode send(HttpRequest request) {
+  <T> T send(HttpRequest request, Function<byte[], T> parse) {
     String key = request.headers().firstValue("Idempotency-Key").orElse(null);
     boolean mayHaveRun = false;
     for (int attempt = 1; ; attempt++) {
-      Attempt last = sendOnce(request);
+      Attempt<T> last = sendOnce(request, parse);
       if (last.failure() == null) {
         return last.value();
       }
-      if (CONCLUSIVE.contains(last.status()) || (last.status() == 409 && key != null)) {
+      boolean isFromHub = last.failure() instanceof ApiException e && !e.code().isEmpty();
+      boolean isAboutRequest =
+          CONCLUSIVE.contains(last.status()) || (last.status() == 409 && key != null);
+      if (isFromHub && isAboutRequest && !request.method().equals("DELETE")) {
         throw last.failure();
       }
       boolean isLost = last.status() == 0 || last.status() == 408 || last.status() >= 500;
-      mayHaveRun |= isLost && !request.method().equals("GET");
+      mayHaveRun |= isLost && !request.method().equals("GET") && !isUnsent(last.failure());
       boolean isTransient = isLost || last.status() == 429;
       boolean mayRetry =
           isTransient && attempt < maxAttempts && last.retryAfter() <= MAX_BACKOFF_MILLIS;
@@ -47,37 +57,59 @@ record Retry(HttpClient http, int maxAttempts) {
     }
   }
 
-  private Attempt sendOnce(HttpRequest request) {
+  private static boolean isUnsent(RuntimeException failure) {
+    return failure.getCause() instanceof ConnectException
+        || failure.getCause() instanceof HttpConnectTimeoutException
+        || failure.getCause() instanceof SSLHandshakeException;
+  }
+
+  private <T> Attempt<T> sendOnce(HttpRequest request, Function<byte[], T> parse) {
+    // The timeout of an HttpRequest would end with the response's headers.
+    var pending = http.sendAsync(request, HttpResponse.BodyHandlers.ofByteArray());
+    RuntimeException failure;
     try {
-      HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
+      HttpResponse<byte[]> response = pending.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
       int status = response.statusCode();
       if (status >= 300) {
         return rejection(response);
       }
-      JsonNode value = status == 204 ? NullNode.getInstance() : Json.parse(response.body());
-      return new Attempt(value, null, status, 0);
-    } catch (IOException e) {
-      return new Attempt(null, new UncheckedIOException(e), 0, 0);
-    } catch (UncheckedIOException e) {
-      return new Attempt(null, e, 0, 0);
+      return new Attempt<>(status == 204 ? null : parse.apply(response.body()), null, status, 0);
+    } catch (ExecutionException e) {
+      IOException cause = e.getCause() instanceof IOException io ? io : new IOException(e);
+      failure = new UncheckedIOException(cause);
+    } catch (TimeoutException e) {
+      failure = new UncheckedIOException(new HttpTimeoutException("no whole response in time"));
+    } catch (UncheckedIOException | IllegalArgumentException e) {
+      failure = e;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      return new Attempt(null, new CancellationException("the thread was interrupted"), 0, 0);
+      failure = new CancellationException("the thread was interrupted");
+    }
+    pending.cancel(true);
+    return new Attempt<>(null, failure, 0, 0);
+  }
+
+  /** A proxy's error has another form, and then no code. */
+  private static Problem problemOf(HttpResponse<byte[]> response) {
+    if (!response.headers().allValues("Content-Type").contains("application/problem+json")) {
+      return new Problem();
+    }
+    try {
+      Problem problem = Json.parse(response.body(), Problem.class);
+      Integer status = response.statusCode();
+      return problem != null && status.equals(problem.getStatus()) ? problem : new Problem();
+    } catch (UncheckedIOException e) {
+      return new Problem();
     }
   }
 
-  private static Attempt rejection(HttpResponse<String> response) {
-    Problem problem;
-    try {
-      problem = Json.convert(Json.parse(response.body()), Problem.class);
-    } catch (UncheckedIOException | IllegalArgumentException e) {
-      problem = new Problem(); // A proxy's error has another form.
-    }
+  private static <T> Attempt<T> rejection(HttpResponse<byte[]> response) {
+    Problem problem = problemOf(response);
     String requestId = response.headers().firstValue("X-Request-Id").orElse(null);
     String seconds = response.headers().firstValue("Retry-After").orElse("");
     long retryAfter = seconds.matches("\\d{1,9}") ? 1000 * Long.parseLong(seconds) : 0;
     int status = response.statusCode();
-    return new Attempt(null, new ApiException(status, problem, requestId), status, retryAfter);
+    return new Attempt<>(null, new ApiException(status, problem, requestId), status, retryAfter);
   }
 
   /** Doubles up to 8 seconds, with jitter. */
