@@ -115,6 +115,12 @@ func TestAPaymentAfterANamedOneWaitsForTheOracle(t *testing.T) {
 		if _, err := s.hub.AddPeer(simhub.PeerOptions{FSPID: "pinkbank", Accounts: []simhub.PeerAccount{till}}); err != nil {
 			t.Fatal(err)
 		}
+		for subID, want := range map[string]int{"7": http.StatusOK, "8": http.StatusNotFound, "..": http.StatusBadRequest} {
+			path := "/v1/parties/MSISDN/" + abroad + "?institution=pinkbank&subId=" + subID
+			if party := s.Ask(http.MethodGet, path, "", "Platform-TenantId: "+dev.PayerBank); party.Status != want {
+				t.Errorf("%s gives %d %s", path, party.Status, party.Body)
+			}
+		}
 		pay := func(key, body string) string {
 			return s.Begin(key, strings.Replace(body, dev.Payee, abroad+`","partySubIdOrType":"7`, 1))
 		}

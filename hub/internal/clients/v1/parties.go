@@ -34,9 +34,12 @@ type parties struct {
 
 func (h parties) get(r *rest.Request) (rest.Response, error) {
 	query := r.URL.Query()
-	party := public.Party{Type: r.PathValue("type"), ID: r.PathValue("id")}
+	party := public.Party{Type: r.PathValue("type"), ID: r.PathValue("id"), SubID: query.Get("subId")}
 	party.Institution, party.BankCode = query.Get("institution"), query.Get("bankCode")
 	if err := intake.CheckIdentifier("type", party.Type, "id", party.ID).Err(); err != nil {
+		return rest.Response{}, problemOf(err)
+	}
+	if err := intake.CheckSegment("subId", party.SubID).Err(); err != nil {
 		return rest.Response{}, problemOf(err)
 	}
 	if query.Has("currency") {

@@ -59,7 +59,7 @@ func (a *API) Routes() []rest.Route {
 		{Pattern: "POST /v1/payments/{id}/cancel", Handle: payments.cancel},
 		{Pattern: "POST /v1/payments/{id}/refunds", Handle: payments.refund},
 		{Pattern: "POST /v1/processes/{process}/instances", Handle: a.startProcess},
-		{Pattern: "GET /v1/parties/{type}/{id}", Handle: parties.get, Query: []string{"institution", "currency", "bankCode"}},
+		{Pattern: "GET /v1/parties/{type}/{id}", Handle: parties.get, Query: []string{"subId", "institution", "currency", "bankCode"}},
 		{Pattern: "GET /v1/accounts/{type}/{id}/balance", Handle: parties.balance, Query: []string{"subId"}},
 		{Pattern: "GET /v1/accounts/{type}/{id}/statement", Handle: payments.statement, Query: statementParameters},
 		{Pattern: "POST /v1/batches", Handle: batches.create, Timeout: batchTimeout, MaxBody: maxBatchBody},

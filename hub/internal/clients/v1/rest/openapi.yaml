@@ -287,6 +287,7 @@ paths:
           description: The party's identifier.
           schema: {type: string, minLength: 1}
           example: '27713803912'
+        - {name: subId, in: query, description: The party's `subId`., schema: {$ref: '#/components/schemas/Line'}}
         - {name: institution, in: query, description: A tenant or a rail., schema: {$ref: '#/components/schemas/Line'}}
         - {name: currency, in: query, description: The currency of the party's account., schema: {$ref: '#/components/schemas/Currency'}}
         - {name: bankCode, in: query, description: The party's bank on a rail., schema: {$ref: '#/components/schemas/Line'}}
@@ -1250,11 +1251,11 @@ components:
       required: [currency, total, committed, aborted]
       properties:
         currency: {type: string, description: A code of ISO 4217.}
-        total: {type: string, description: 'The sum of all rows, as a decimal number.'}
-        committed: {type: string, description: The sum of the rows that are paid.}
-        aborted: {type: string, description: The sum of the rows that have failed.}
-        returned: {type: string, description: The part of committed that has come back.}
-        refunded: {type: string, description: The part of committed that was refunded.}
+        total: {type: string, x-decimal: true, description: 'The sum of all rows, as a decimal number.'}
+        committed: {type: string, x-decimal: true, description: The sum of the rows that are paid.}
+        aborted: {type: string, x-decimal: true, description: The sum of the rows that have failed.}
+        returned: {type: string, x-decimal: true, description: The part of committed that has come back.}
+        refunded: {type: string, x-decimal: true, description: The part of committed that was refunded.}
     EventType:
       description: What has changed. `payment.updated` is a change without a new state, such as a refund, a return or a new `nextAction`.
       type: string
