@@ -1,0 +1,25 @@
+// The benchmark of the TypeScript client. client_trials_test.go describes what it prints.
+import { Client } from 'payhub-client';
+
+const url = process.env.HUB_URL;
+const hub = new Client({ url, key: 'key' });
+const bare = async () => (await fetch(`${url}/v1/payments/p`, { headers: { Authorization: 'Bearer key' } })).json();
+const fastest = [Infinity, Infinity];
+for (let round = 0; round < 60; round++) {
+  for (const [which, call] of [bare, () => hub.payment('p')].entries()) {
+    const start = performance.now();
+    for (let n = 0; n < 50; n++) await call();
+    fastest[which] = Math.min(fastest[which], performance.now() - start);
+  }
+}
+
+async function memory(count) {
+  let seen = 0;
+  for await (const _ of hub.payments({ reference: String(count) })) {
+    if (++seen < count) continue;
+    gc();
+    return process.memoryUsage().heapUsed;
+  }
+}
+
+console.log([...fastest, await memory(10_000), await memory(100_000)].join(' '));

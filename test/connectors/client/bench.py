@@ -1,0 +1,21 @@
+"""The benchmark of the Python client. client_trials_test.go describes what it prints."""
+
+import os
+import resource
+import timeit
+
+import httpx
+import payhub_client
+
+url = os.environ["HUB_URL"]
+hub, http = payhub_client.Client(url, "key"), httpx.Client(headers={"Authorization": "Bearer key"})
+calls = [lambda: http.get(f"{url}/v1/payments/p").json(), lambda: hub.payment("p")]
+rounds = [[timeit.timeit(call, number=50) for call in calls] for _ in range(30)]
+
+
+def memory(count):
+    assert sum(1 for _ in hub.payments(reference=str(count))) == count
+    return resource.getrusage(resource.RUSAGE_SELF).ru_maxrss * 1024
+
+
+print(*map(min, zip(*rounds)), memory(10_000), memory(100_000))
