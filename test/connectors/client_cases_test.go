@@ -64,7 +64,7 @@ var clientCases = []struct {
 	}},
 	{"a stalled response times out", func(d driven) {
 		order := d.payout("stalled", payingWallet, "1.25")
-		order.Settings = &clientSettings{URL: d.settings.URL, Key: d.settings.Key, TimeoutMs: 300}
+		order.Settings = &clientSettings{URL: d.settings.URL, Key: d.settings.Key, TimeoutMs: 1000}
 		d.expect(order, "unknown stalled", stall, stall)
 	}},
 	{"equal amounts are one request", func(d driven) {

@@ -8,6 +8,7 @@ from collections.abc import Callable
 from typing import Any
 
 import httpx
+
 import payhub_client as payhub
 
 shared = payhub.Client(os.environ["HUB_URL"], os.environ["API_KEY"], max_attempts=3)

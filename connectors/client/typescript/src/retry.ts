@@ -5,8 +5,9 @@ import { ApiError, UnknownOutcomeError } from './errors.js';
 import type { Problem } from './generated/types.js';
 
 /**
- * From the hub, these concern the request itself, so an earlier attempt whose response was lost has had the same status.
- * A conflict does so only with an idempotency key. Without one, or for a deletion, the lost attempt may have caused it.
+ * From the hub, these concern the request itself, so an earlier attempt whose response was lost has had the same
+ * status. A conflict does so only with an idempotency key. Without one, or for a deletion, the lost attempt may have
+ * caused it.
  */
 const conclusiveStatuses = [400, 404, 405, 410, 413, 415, 422];
 const firstBackoffMs = 250;

@@ -73,9 +73,9 @@ export class Transport {
   /** Only a feed has `hasMore`, and then always a `next`. */
   protected async *pages<T>(call: Call): AsyncGenerator<T> {
     for (let { query } = call; ; ) {
-      const page = await this.call<T>({ ...call, query });
-      const { next, hasMore = true } = page as { next?: string; hasMore?: boolean };
-      yield page;
+      const page = await this.call<{ next?: string; hasMore?: boolean }>({ ...call, query });
+      const { next, hasMore = true } = page;
+      yield page as T;
       if (!next || !hasMore) return;
       query = { ...query, after: next };
     }
