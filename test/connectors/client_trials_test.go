@@ -19,7 +19,7 @@ func TestClientLibrariesWithOtherDependencies(t *testing.T) {
 		testClientLibraries(t, []clientLanguage{
 			{"java", "Shop.java", func(p project) (_, _ []string) { return buildJavaClientWith(p, "2.19.0") }},
 			{"python", "shop.py", func(p project) (_, _ []string) {
-				return buildPythonClientWith(p, "httpx==0.28.0 pydantic==2.11.0 standardwebhooks==1.4.0")
+				return buildPythonClientWith(p, "httpx==0.28.0 pydantic==2.11.0 standardwebhooks==1.4.2")
 			}},
 		})
 	})
@@ -65,7 +65,7 @@ func TestClientLibrariesAreCheap(t *testing.T) {
 	for language, script := range map[string]string{
 		"go": `tar -xzf packages/*.tar.gz && cp $0/testdata/bench.go . && go mod init bench
 			go mod edit -replace github.com/payhub/payhub/connectors/client=./payhub-client-go && go mod tidy && go run .`,
-		"java":   `mvn -q -B -f packages/*.pom dependency:copy-dependencies -DoutputDirectory=. >&2 && java -cp 'packages/*' $0/Bench.java`,
+		"java":   `mvn -q -B -f packages/*.pom dependency:copy-dependencies -DoutputDirectory=. >log && java -cp 'packages/*' $0/Bench.java`,
 		"python": `python3 -m venv .venv && .venv/bin/pip install -q --no-compile packages/*.whl && .venv/bin/python $0/bench.py`,
 		"typescript": `echo {} >package.json && npm install --no-audit --no-fund --ignore-scripts --prefer-offline ./packages/*.tgz
 			cp $0/bench.mjs . && node --expose-gc bench.mjs`,
