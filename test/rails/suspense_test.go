@@ -55,7 +55,12 @@ func TestRejectedCollectedMoneyStaysWhole(t *testing.T) {
 				h.await(id, "COMMITTED")
 				h.expectBooks("green-1 1000.00, " + c.want)
 
-				h.accepted(h.Ask(http.MethodPost, "/channel/transfer/"+id+"/refund", "{}", asJSON, asGreenbank, "X-CorrelationID: back"))
+				if strings.Contains(c.want, "suspense") { // Only an operator refunds money in suspense.
+					h.expectAt("/api/v1/suspense", id)
+					h.Ask(http.MethodPost, "/api/v1/transfers/"+id+"/refund", `{"reason":"r"}`, asJSON)
+				} else {
+					h.accepted(h.Ask(http.MethodPost, "/channel/transfer/"+id+"/refund", "{}", asJSON, asGreenbank, "X-CorrelationID: back"))
+				}
 				h.expectBooks("green-1 1000.00")
 			})
 		})

@@ -29,9 +29,13 @@ func TestTheFilesOfEachReleaseStartOnceTheyHaveTheLinesThatTheErrorNames(t *test
 	if err != nil || len(released) != 6 {
 		t.Fatal(released, err)
 	}
-	dir := initInto(t, "--nodes 1 --tenants greenbank,bluebank")
+	dir := filepath.Join(t.TempDir(), "hub") // It has the keys and certificates that the files name.
+	if r := payhub(nil, "init", dir, "--nodes", "1", "--tenants", "greenbank,bluebank"); r.code != 0 {
+		t.Fatal(r.err)
+	}
 	edits := [][3]string{ // the part of an error, and a replacement
 		{"accountSystem: {kind: ledger}", "      defaultPayee:", "      accountSystem: {kind: ledger}\n      defaultPayee:"},
+		{"add tls: {}", "    kind: kafka\n", "    kind: kafka\n    tls: {}\n"},
 		{"backup.archive is needed", "\nbackup:\n", "\nbackup:\n  archive: none\n"},
 	}
 	for _, name := range released {
