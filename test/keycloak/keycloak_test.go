@@ -23,7 +23,8 @@ import (
 )
 
 const roles = `[{role: operator, groups: [operators]}, {role: approver, groups: [approvers]}, {role: viewer, groups: [viewers]},
-	{role: worker, groups: [programs]}, {role: payment-client, groups: [programs], tenants: [greenbank]}, {role: viewer, groups: [programs]}]`
+	{role: worker, groups: [programs]}, {role: channel, groups: [programs]}, {role: viewer, groups: [programs]},
+	{role: payment-client, groups: [programs], tenants: [greenbank]}]`
 
 type output struct {
 	sync.Mutex
