@@ -9,9 +9,8 @@ var readable = map[treatment][]string{
 	keep: {"by", "assignee", "candidateUsers", "candidateUsersList", "createdBy", "decidedBy"},
 	// What operators and auditors search by.
 	identifier: {
-		"transactionId", "clientRefId", "correlationId", "clientCorrelationId", "requestId", "transactionRequestId", "transferId", "quoteId",
-		"batchId", "originalTransactionId", "reference", "businessKey", "amount", "timestamp", "resource", "checksum", "processInstanceKey",
-		"elementInstanceKey", "jobKey", "key",
+		"transactionId", "transactionRequestId", "transferId", "quoteId", "batchId", "originalTransactionId", "businessKey", "amount",
+		"timestamp", "resource", "checksum", "processInstanceKey", "elementInstanceKey", "jobKey", "key",
 		// The figures of a signed day.
 		"reconciliationId", "opening", "closing", "statementBalance", "difference",
 	},
@@ -23,6 +22,8 @@ var readable = map[treatment][]string{
 		"payeeFsp", "initiatorFspId", "destinationFspId", "source", "channel",
 		"id", "actionId", "refundId", "refundOf", "incomingTransferId", "holdKey", "releaseKey", "incidentKey", "inboxKey", "place",
 		"process", "bpmnProcessId", "elementId", "method", "api", "at", "until", "expiration", "originDate", "takenAt",
+		// A caller chooses these, and may use a phone number.
+		"reference", "clientRefId", "correlationId", "clientCorrelationId", "requestId",
 		// Payments with legs, in their variables and journals.
 		"side", "leg", "finding", "rail", "payerRail", "payeeRail", "rounding", "traceparent",
 		"returnOf", "parkedAt", "retryAt", "activeAt",

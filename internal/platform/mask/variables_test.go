@@ -27,6 +27,7 @@ func TestUnlistedVariablesAreMasked(t *testing.T) {
 		`{"variables":{"results":[{"reference":"t:hold","finding":"done","reason":"<Ann>","providerReference":"<Ann>"}]}}`,
 		`{"variables":{"customData":[{"action":{"by":"<Ann>"}}]}}`,
 		`{"variables":{"status":"<Ann Lee>","reference":"<rent of Ann>","action":"<call Ann>","errorCode":"<Ann>","code":"OVER_LIMIT"}}`,
+		`{"variables":{"reference":"<27710100002>","clientRefId":"<ann@home.example>","clientCorrelationId":"order-17"}}`,
 		`{"name":"reference","scopeKey":1,"value":"\"<Ann Lee>\""}`,
 		`{"name":"type","scopeKey":1,"value":"\"<Ann>\""}`,
 		`{"variables":{"scores":{"<Ann Lee>":1}},"customHeaders":{"name":"<Ann>"}}`,
