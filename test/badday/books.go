@@ -42,7 +42,9 @@ func accountsOf(tenant string) (accounts []ledger.AccountSpec) {
 		aliases := []ams.PartyID{{Type: "MSISDN", Identifier: id}, {Type: "ACCOUNT_ID", Identifier: id}}
 		accounts = append(accounts, ledger.AccountSpec{Account: ams.Account(id), Holder: "Holder", Opening: kes(ample), Aliases: aliases})
 	}
-	accounts[0].Opening = kes(0) // Money in suspense that no item accounts for is a break.
+	if tenant == Amber { // Money in its suspense account that no item accounts for is a break.
+		accounts[0].Opening = kes(0)
+	}
 	return accounts
 }
 
