@@ -293,7 +293,10 @@ func (x examiner) readReconciliations(ctx context.Context, f *doctor.Facts) erro
 		}
 		r := doctor.Reconciliation{Tenant: id, OpenBreaks: breaks[id]}
 		if len(latest.Items) > 0 {
-			r.Last, r.Failure = time.UnixMilli(latest.Items[0].CreatedAt), latest.Items[0].Error
+			r.Last = time.UnixMilli(latest.Items[0].CreatedAt)
+			if latest.Items[0].Held == nil { // A held statement waits for an approver.
+				r.Failure = latest.Items[0].Error
+			}
 		}
 		f.Reconciliations = append(f.Reconciliations, r)
 	}
