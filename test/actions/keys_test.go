@@ -43,6 +43,9 @@ func TestIssuedKeysAndTheirRevocationsSurviveARestore(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		const valid, rejected = http.StatusOK, http.StatusUnauthorized
 		startHub(t, []actionCase{{name: "shop", hub: idleHub}}, "refund").play("shop", func(s *scene) {
+			if got := s.try(staff, s.newKeyRequest("issue", "first", `"days":0`)); got.Status != http.StatusBadRequest {
+				s.Errorf("a key for no days gets %v", got)
+			}
 			waiting := actionID(s.do(staff, s.newKeyRequest("issue", "first", `"days":10`)))
 			rival := actionID(s.do(staff, s.newKeyRequest("issue", "rival")))
 			s.expectKeys(map[string]int{"first": rejected})

@@ -34,7 +34,7 @@ type NewKey struct {
 	Client string `json:"-"`
 	ID     string `json:"id"`
 	Hash   string `json:"sha256"`
-	Days   int    `json:"days,omitempty"`
+	Days   *int   `json:"days,omitempty"`
 }
 
 // KeyIssue is the request of [Kinds.IssueKey].
@@ -116,7 +116,7 @@ func (k *Kinds) planKeyRotation(ctx context.Context, _ action.Caller, r KeyRotat
 }
 
 func (k *Kinds) planNewKey(ctx context.Context, r NewKey, change apikeys.Change) (action.Plan, error) {
-	days := cmp.Or(r.Days, defaultKeyDays)
+	days := *cmp.Or(r.Days, new(defaultKeyDays))
 	change.Tenant, change.Client, change.ID, change.Hash = r.Tenant, r.Client, r.ID, r.Hash
 	change.Expires = k.Actions.Now().UTC().AddDate(0, 0, days).Truncate(time.Second)
 	switch {
