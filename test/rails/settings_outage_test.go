@@ -63,7 +63,7 @@ func startSeparateHub(t *testing.T, h *hub) (*dev.Process, *settingsOutage) {
 
 func TestANodeThatCannotReadTheSettingsStartsNoPayments(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		h, body := startDev(t), dev.TransferBody("10.00", "USD")
+		h, body := startDev(t), toBluebank
 		other, outage := startSeparateHub(t, h)
 		other.AwaitEnd(other.Begin("earlier", body))
 		outage.on.Store(true)
@@ -98,7 +98,7 @@ func TestANodeThatIsCutOffDuringTheFirstApplyLeavesItsFile(t *testing.T) {
 		time.Sleep(time.Minute)
 		expectTransfer(h, other, "COMMITTED")
 		h.run("config", "apply", settingsFile(t, tenantsWith(dailyLimit)))
-		if got := other.Post("new", dev.TransferBody("10.00", "USD")); got.Status != http.StatusServiceUnavailable {
+		if got := other.Post("new", toBluebank); got.Status != http.StatusServiceUnavailable {
 			t.Errorf("a new payment gets %+v", got)
 		}
 		outage.on.Store(false)

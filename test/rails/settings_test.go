@@ -25,6 +25,9 @@ func writeFile(t *testing.T, path, content string) string {
 	return path
 }
 
+// toBluebank names the payee's institution, which only payhub dev has a default for.
+var toBluebank = strings.Replace(dev.TransferBody("10.00", "USD"), dev.Payee+`"`, dev.Payee+`","fspId":"bluebank"`, 1)
+
 func tenantsWith(greenbank string) string {
 	return "hub: {tenants: [{id: greenbank, " + greenbank + "}, bluebank]}\n"
 }
@@ -38,7 +41,7 @@ func acmeAt(url string) string { return fmt.Sprintf("rails: [{id: acme, kind: ht
 // expectTransfer pays 10.00 USD to bluebank through one node.
 func expectTransfer(h *hub, node *dev.Process, want string) {
 	h.t.Helper()
-	if end, _ := node.AwaitEnd(node.Begin(h.nextID(), dev.TransferBody("10.00", "USD"))); end.TransferState != want {
+	if end, _ := node.AwaitEnd(node.Begin(h.nextID(), toBluebank)); end.TransferState != want {
 		h.t.Errorf("the payment is %+v, want %s", end, want)
 	}
 }
@@ -141,13 +144,13 @@ func TestANodeThatCannotUseTheSettingsAcceptsNoPayments(t *testing.T) {
 		}
 		h.End(syscall.SIGTERM)
 		h.Process = dev.StartWithoutLegs(t, h.Data, "--connectors.secrets", secrets)
-		if got := h.Post(h.nextID(), dev.TransferBody("10.00", "USD")); got.Status != http.StatusServiceUnavailable {
+		if got := h.Post(h.nextID(), toBluebank); got.Status != http.StatusServiceUnavailable {
 			t.Errorf("a payment without legs gets %+v", got)
 		}
 		h.End(syscall.SIGTERM)
 		h.Process = dev.Start(t, h.Data, "--connectors.secrets", secrets)
 		h.expectAt("/api/v1/doctor", "version 1 cannot be used")
-		if got := h.Post(h.nextID(), dev.TransferBody("10.00", "USD")); got.Status != http.StatusServiceUnavailable {
+		if got := h.Post(h.nextID(), toBluebank); got.Status != http.StatusServiceUnavailable {
 			t.Errorf("a payment gets %+v", got)
 		}
 		h.run("config", "apply", settingsFile(t, tenantsWith(dailyLimit)))

@@ -16,15 +16,15 @@ func TestTheSuspenseQueueHasWhatIsStillThere(t *testing.T) {
 		typo := func(receipt, amount string) string {
 			return h.accepted(h.report(receipt, `"account":"typo","note":"School fees"`, amount))
 		}
-		assigned, halved, open := typo("IN-1", "20"), typo("IN-2", "50"), typo("IN-3", "1234.50")
-		h.expectAt("/api/v1/suspense?tenant=greenbank", assigned, halved, open)
+		assigned, refunded, open := typo("IN-1", "20"), typo("IN-2", "50"), typo("IN-3", "1234.50")
+		h.expectAt("/api/v1/suspense?tenant=greenbank", assigned, refunded, open)
 
-		const half = `{"reason":"r","amount":{"amount":"25.00","currency":"USD"}}`
+		const part = `{"reason":"r","amount":{"amount":"20.00","currency":"USD"}}`
 		h.Ask(http.MethodPost, "/api/v1/transfers/"+open+"/assign", `{"reason":"r","account":"another-typo"}`, asJSON)
 		h.Ask(http.MethodPost, "/api/v1/transfers/"+assigned+"/assign", `{"reason":"r","account":"green-shop"}`, asJSON)
-		h.Ask(http.MethodPost, "/api/v1/transfers/"+halved+"/refund", half, asJSON)
-		h.expectAt("/api/v1/suspense", `"remaining":{"amount":"25.00"`, `"remaining":{"amount":"1234.50","currency":"USD"},"assignable":true`)
-		h.Ask(http.MethodPost, "/api/v1/transfers/"+halved+"/refund", half, asJSON)
+		h.Ask(http.MethodPost, "/api/v1/transfers/"+refunded+"/refund", part, asJSON)
+		h.expectAt("/api/v1/suspense", `"remaining":{"amount":"30.00"`, `"remaining":{"amount":"1234.50","currency":"USD"},"assignable":true`)
+		h.Ask(http.MethodPost, "/api/v1/transfers/"+refunded+"/refund", strings.Replace(part, "20", "30", 1), asJSON)
 		testkit.Eventually(t, "one payment is left", func() bool {
 			queue := h.run("transfer", "suspense")
 			return strings.Contains(queue, open) && strings.Count(queue, "typo") == 1

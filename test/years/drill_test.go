@@ -53,7 +53,7 @@ func TestADrillReachesNothing(t *testing.T) {
 		s.run("", s.replayLine(), "--drill", folder)
 		s.expectRefusal("is not empty", "", s.replayLine(), "--drill", s.path("data/node-0"))
 		s.expectRefusal("its own operations store", "", s.replayLine(), "--drill", t.TempDir(), "--store", s.path("data/node-0/operations.db"))
-		s.pass(day) // The daily reconciliation reads each account system.
+		s.pass(day + 2*time.Hour) // The daily reconciliation reads each account system.
 		time.Sleep(time.Minute)
 		s.stop()
 		if core.calls.Swap(0) == 0 || receiver.calls.Swap(0) == 0 {
