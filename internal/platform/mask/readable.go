@@ -27,7 +27,7 @@ var readable = map[treatment][]string{
 		// Payments with legs, in their variables and journals.
 		"side", "leg", "finding", "rail", "payerRail", "payeeRail", "rounding", "traceparent",
 		"returnOf", "parkedAt", "retryAt", "activeAt",
-		"timeoutMillis", "acceptedAt", "changedAt", "sentAt", "since",
+		"timeoutMillis", "acceptedAt", "changedAt", "sentAt", "since", "desk", "resolved", "receivedAt",
 	},
 	code:  {"code", "schemeCode", "errorCode", "reasonCode", "purpose"},
 	staff: {"access", "action", "approval", "actionSuspension", "actionCancellation", "operator"},

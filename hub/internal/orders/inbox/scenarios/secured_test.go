@@ -152,7 +152,8 @@ func TestOnlyOperatorsDecide(t *testing.T) { hubtest.Test(t, testOnlyOperatorsDe
 
 func testOnlyOperatorsDecide(t *testing.T) {
 	s := secured{t, certificatetest.NewAuthority(t, "everybody")}
-	hub := s.run(newSite(t), "--operations.operators", "[ada]", "--gateway.security.engine", "[worker]")
+	hub := s.run(newSite(t), "--operations.operators", "[ada]", "--gateway.security.engine", "[worker]",
+		"--gateway.security.roles", "[]", "--operations.fourEyes", "[none]")
 	decision := sdk.Message{Name: contract.MessageInboxDecision, CorrelationKey: "t-1", Variables: contract.InboxMessage{}}
 	if err := hub.client.Publish(t.Context(), decision); status.Code(err) != codes.PermissionDenied {
 		t.Errorf("a worker over gRPC: %v", err)
@@ -168,7 +169,7 @@ func testOnlyOperatorsDecide(t *testing.T) {
 		{"worker", "/v2/messages/publication", body, http.StatusForbidden},
 		{"worker", "/v2/messages/correlation", body, http.StatusForbidden},
 		{"worker", "/v2/messages/publication", `{"name":"order-paid","correlationKey":"t-1"}`, http.StatusOK},
-		{"ada", "/v2/messages/publication", body, http.StatusOK},
+		{"ada", "/v2/messages/publication", body, http.StatusForbidden},
 		{"channel", "/v2/messages/publication", `{"name":"order-paid","correlationKey":"t-1"}`, http.StatusForbidden},
 	} {
 		if a := s.post(hub, c.name, c.path, c.body); a.Status != c.want {
