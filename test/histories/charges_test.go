@@ -75,9 +75,10 @@ targetNamespace="histories"><process id="own-%s" isExecutable="true"><startEvent
 // addCharges adds the hooks and flows to greenbank's settings.
 func (w *world) addCharges(tenant object) {
 	hooks, flows := object{"payer": object{"fees": object{"decision": "tariff"}, "feeAccount": feeAccount}}, object{}
-	if w.hasPayeeFee() {
+	fees := object{"maxFlat": object{"USD": "5.00"}} // The flat fees are large beside the smallest payments.
+	if tenant["fees"] = fees; w.hasPayeeFee() {
 		hooks["payee"] = object{"fees": object{"decision": "commission", "refunds": true}}
-		tenant["fees"] = object{"accounts": object{"USD": feeAccount}}
+		fees["accounts"] = object{"USD": feeAccount}
 	}
 	for purpose := range w.ownFlows() {
 		flows[purpose] = "own-" + purpose

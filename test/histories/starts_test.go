@@ -28,7 +28,7 @@ func (w *world) addSweeps(flows map[string]string) {
 	}
 	const onward = `customData[key = "onward"][1].value`
 	request := fmt.Sprintf(`{name: "sweep", amount: %s, maxFees: %s, payee: {partyIdType: "MSISDN", partyIdentifier: %s, fspId: %s}}`,
-		sweptAmount, sweepFees, onward, `get or else(customData[key = "institution"][1].value, "")`)
+		sweptAmount, sweepFees, onward, `customData[key = "institution"][1].value`)
 	tail := `<sequenceFlow id="third" sourceRef="pay" targetRef="wanted"/><exclusiveGateway id="wanted" default="no"/><endEvent id="end"/>
 <sequenceFlow id="no" sourceRef="wanted" targetRef="end"/><sequenceFlow id="yes" sourceRef="wanted" targetRef="sweep">
 <conditionExpression>=paymentOutcome.state = "COMMITTED" and ` + onward + ` != null</conditionExpression></sequenceFlow>

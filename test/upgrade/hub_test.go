@@ -53,7 +53,7 @@ func (h *hub) launch(args []string) {
 	h.t.Helper()
 	c := executable.Command(h.binary, append(args, "--engine.idempotency.retention", century)...)
 	c.Dir = h.dir
-	if help, _ := h.try("server", "--help"); strings.Contains(help, "plaintextHosts") { // An earlier release rejects the variable.
+	if help, _ := h.try("config", "show", "--help"); strings.Contains(help, "plaintextHosts") { // A release rejects the variable.
 		hosts := []string{railHost, fallbackHost, receiverHost, fineractHost}
 		c.Env = append(c.Env, "PAYHUB_CONNECTORS_PLAINTEXT_HOSTS=["+strings.Join(hosts, ", ")+"]")
 	}
