@@ -177,7 +177,7 @@ func (e *effects) staff() {
 	e.expect("POST /api/v1/reconciliations", `{"date":"`+time.Now().UTC().Format(time.DateOnly)+`",`+statement+"}",
 		fmt.Sprintf("of greenbank for .*sha256:%x is uploaded", sha256.Sum256(file)))
 	layout := strings.Replace(statement, `{"currency"`, `{"columns":{"id":"id"},"saveAs":"own","currency"`, 1)
-	e.request("POST /api/v1/reconciliations", `{"date":"` + time.Now().UTC().Format(time.DateOnly) + `",` + layout + "}")
+	e.request("POST /api/v1/reconciliations", `{"date":"`+time.Now().UTC().Format(time.DateOnly)+`",`+layout+"}")
 	time.Sleep(10 * time.Second) // The run saves the layout when it ends.
 	e.expect("POST /api/v1/statement-layouts/{tenant}/delete", `{"name":"own"}`, "of greenbank is deleted", "greenbank")
 	e.expect("POST /inbox/v1/messages", `{"tenant":"greenbank","name":"n","key":"k","id":"1","source":"x","channel":"x"}`, "is stored as")

@@ -65,7 +65,7 @@ func TestClientLibrariesAreCheap(t *testing.T) {
 	for language, script := range map[string]string{
 		"go": `tar -xzf packages/*.tar.gz && cp $0/testdata/bench.go . && go mod init bench
 			go mod edit -replace github.com/payhub/payhub/connectors/client=./payhub-client-go && go mod tidy && go run .`,
-		"java":   `mvn -q -B -f packages/*.pom dependency:copy-dependencies -DoutputDirectory=. && echo
+		"java": `mvn -q -B -f packages/*.pom dependency:copy-dependencies -DoutputDirectory=. && echo
 			java -cp 'packages/*' $0/Bench.java`,
 		"python": `python3 -m venv .venv && .venv/bin/pip install -q --no-compile packages/*.whl && .venv/bin/python $0/bench.py`,
 		"typescript": `echo {} >package.json && npm install --no-audit --no-fund --ignore-scripts --prefer-offline ./packages/*.tgz

@@ -33,7 +33,8 @@ func TestASecondPaymentIsToldFromACopy(t *testing.T) {
 		"a copy that it refuses": {message{"K1", a, 202, ""}, message{"K1", a, 409, ""}, ""},
 		"a copy with a new time and a new key that the provider ignores": {
 			message{"K1", a + `,"sentTime":"1"`, 200, `{"receipt":"R1","requestId":"1"}`},
-			message{"K2", a + `,"sentTime":"2"`, 200, `{"receipt":"R1","requestId":"2"}`}, "",
+			message{"K2", a + `,"sentTime":"2"`, 200, `{"receipt":"R1","requestId":"2"}`},
+			"",
 		},
 		"a copy after a timeout": {message{"", a, 504, ""}, message{"", a, 200, `{"receipt":"R1"}`}, ""},
 		"a new id in the body": {
@@ -43,7 +44,8 @@ func TestASecondPaymentIsToldFromACopy(t *testing.T) {
 		"a new id after a timeout":            {message{"", a, 504, ""}, message{"", b, 200, ""}, "payoutId"},
 		"a provider that drops no copy": {
 			message{"", a, 200, `{"merchantId":"M","payoutId":"A","receipt":"R1"}`},
-			message{"", a, 200, `{"merchantId":"M","payoutId":"A","receipt":"R2"}`}, "receipt",
+			message{"", a, 200, `{"merchantId":"M","payoutId":"A","receipt":"R2"}`},
+			"receipt",
 		},
 	} {
 		amount := Amount{Minor: 3700, Places: 2}
