@@ -84,7 +84,7 @@ scheme:
     key: ""
     # file of the CAs that sign the switch's certificate
     ca: ""
-    # common names of the switch's certificates; * states that scheme.security.ca signs no others
+    # common names of the switch's certificates; * if scheme.security.ca signs no others
     names: []
 
 callbacks:
@@ -180,7 +180,7 @@ connectors:
   clients: []
   # folder with one file per {{secrets.NAME}}; empty uses the variables PAYHUB_SECRET_NAME
   secrets: ""
-  # host names of the counterparts that have no TLS; any other http:// address must be on loopback
+  # host names of the counterparts without TLS; any other http:// URL must be on loopback
   plaintextHosts: []
   http:
     # host names that models may call, with *.example.com for subdomains and * for all
@@ -220,7 +220,7 @@ operations:
   retention: 0s
   # common names that have the roles operator, approver, deployer and administrator
   operators: []
-  # actions that need a second user's approval; empty is all, and [none] is for a site with one operator
+  # actions that need a second user's approval; empty is all, and [none] suits a single operator
   fourEyes: []
   # how long an action waits for approval before it expires
   approvalTime: 24h0m0s

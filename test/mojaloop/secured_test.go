@@ -54,7 +54,8 @@ func testTheHowtoLetsTheSchemeInAlone(t *testing.T) {
 	}
 	gateway := clients.Issue(t, certificatetest.Options{Name: "gateway", IPs: here}).Write(t, t.TempDir(), clients)
 	p := dev.StartCommand(t, folder, "server", "--config", asWritten(t, "guides/integrate/mojaloop.md", folder), "--engine.data", filepath.Join(folder, "data"),
-		"--gateway.security.mode", "mtls", "--gateway.security.cert", gateway.Cert, "--gateway.security.key", gateway.Key, "--gateway.security.ca", gateway.CA,
+		"--gateway.security.mode", "mtls", "--gateway.security.cert", gateway.Cert,
+		"--gateway.security.key", gateway.Key, "--gateway.security.ca", gateway.CA,
 		"--operations.operators", "[ada]")
 
 	const refused = 0 // in the handshake

@@ -174,7 +174,8 @@ func (h *hub) leaveChangedCopy() map[string]string {
 func (h *hub) bindChangedCopy(ids map[string]string) {
 	const line = "payment-transfer: local-transfer"
 	refusesOnlyNewPayments := func() {
-		h.expectRefusal("/channel/transfer", transfer("2.00"), line)
+		toBluebank := strings.Replace(payee, "}", `,"fspId":"bluebank"}`, 1)
+		h.expectRefusal("/channel/transfer", strings.Replace(transfer("2.00"), payee, toBluebank, 1), line)
 		if again := h.pay("paid", "1.00"); again != ids["paid"] {
 			h.t.Errorf("repeating the payment %s started %s", ids["paid"], again)
 		}

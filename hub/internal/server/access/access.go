@@ -82,7 +82,9 @@ func Open(c *config.Config, o Options) (_ *Control, err error) {
 func policy(c *config.Config) (*auth.Policy, error) {
 	s := c.Gateway.Security
 	p := &auth.Policy{
-		Lists:    auth.Lists{Engine: s.Engine, Operators: c.Operations.Operators, Connectors: c.Connectors.Clients, Clients: map[string][]string{}},
+		Lists: auth.Lists{
+			Engine: s.Engine, Operators: c.Operations.Operators, Connectors: c.Connectors.Clients, Clients: map[string][]string{},
+		},
 		FourEyes: len(c.Operations.FourEyes) > 0,
 	}
 	for _, t := range c.Hub.Tenants {

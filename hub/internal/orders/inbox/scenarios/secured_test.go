@@ -105,7 +105,8 @@ func TestOnlyNamedConnectorsHandInMessages(t *testing.T) {
 func testOnlyNamedConnectorsHandInMessages(t *testing.T) {
 	s := secured{t, certificatetest.NewAuthority(t, "everybody")}
 	hub := s.run(newSite(t), "--hub.tenants", "[{id: greenbank, clients: [channel]}]")
-	if a := s.hand(hub, "channel", transferRequest("t-1")); a.Status != http.StatusForbidden || !strings.Contains(a.Body, "the role connector") {
+	a := s.hand(hub, "channel", transferRequest("t-1"))
+	if a.Status != http.StatusForbidden || !strings.Contains(a.Body, "the role connector") {
 		t.Errorf("a client of the payment API: %d %s", a.Status, a.Body)
 	}
 	if a := s.post(hub, "channel", "/v2/messages/publication", `{"name":"order-paid","correlationKey":"t-1"}`); a.Status != http.StatusForbidden {
