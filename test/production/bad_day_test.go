@@ -82,6 +82,8 @@ func startInWorld(t *testing.T, world *badday.World, binary, initFlags string) (
 	s.install(binary)
 	initTenants(s, strings.Join(badDayTenants, ","), "--postgres '"+b.db.url()+"' "+initFlags)
 	must(t, b.db.exec(s.sh("", "cat schemas.sql")))
+	// The flags move Cobalt to Fineract, but a restore reads the file, in which Cobalt's ledger must not look lost.
+	must(t, b.db.exec("CREATE TABLE payhub_ledger_"+badday.Cobalt+".unused ()"))
 	for id := range b.nodes {
 		node := badday.Node{API: "https://" + s.http[id], Callbacks: hubtest.FreeAddress(t), Scheme: hubtest.FreeAddress(t)}
 		b.nodes[id] = node
