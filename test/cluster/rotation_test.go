@@ -44,7 +44,7 @@ func (s *secured) rotation(t *testing.T) {
 	if err != nil || now.SerialNumber.Cmp(before.SerialNumber) != 0 {
 		t.Errorf("the connection that was open has another certificate, or none: %v", err)
 	}
-	caller := loopback(clients, t, "new caller")
+	caller := loopback(clients, t, "caller")
 	testkit.Succeeds(t, "a new connection gets the new certificate", func() error {
 		fresh, err := ask(t, clientOf(t, caller, clients), n.GRPC)
 		if err == nil && fresh.SerialNumber.Cmp(before.SerialNumber) == 0 {

@@ -109,11 +109,15 @@ func (c *chores) underTraffic(chore func()) (failures []error) {
 }
 
 func (c *chores) applySettings() {
-	c.sh("", `sed 's/accountSystem:/fees: {maxPercent: 20}\n      &/' node-0/payhub.yaml >payhub.yaml`)
+	const edit = `'s/accountSystem:/fees: {maxPercent: 20}\n      &/'`
+	c.sh("", "sed "+edit+" node-0/payhub.yaml >payhub.yaml")
 	for _, out := range c.request(admin, c.commands("settings", "Add a tenant or change its settings")) {
 		if !strings.Contains(out, `+ greenbank.fees.maxPercent is "20"`) {
 			c.t.Errorf("the administrator does not see the change:\n%s", out)
 		}
+	}
+	for id := range c.nodes { // The guide's last step brings the files up to date.
+		c.sh("", fmt.Sprintf(`sed -i %s node-%d/payhub.yaml && ssh host-%[2]d "sed -i %[1]s /etc/payhub/payhub.yaml"`, edit, id))
 	}
 }
 

@@ -78,7 +78,7 @@ func TestAStatedPreviousStoreMustBeTheDerivedOne(t *testing.T) {
 		"{store: none, previousStore: data/previous.db}":           "<nil>",
 		onServer + "sslmode=require&search_path=payhub_previous'}": "<nil>",
 		"{previousStore: tail.db}":                                 "now reads data/previous.db",
-		onServer + "search_path=tail'}":                            "search_path=payhub_previous. Create that schema",
+		onServer + "search_path=tail'}":                            "search_path=payhub_previous&sslmode=require. Create that schema",
 	} {
 		text := "engine: {data: data}\noperations: " + operations
 		if _, err := loadYAML(t, text, Sources{}); !strings.Contains(fmt.Sprint(err), want) || strings.Contains(fmt.Sprint(err), "secret") {
