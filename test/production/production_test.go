@@ -142,7 +142,8 @@ func TestOneNodeIsRestoredWithItsFiles(t *testing.T) {
 	s.start()
 	s.recoverPayments(steps)
 	s.expectPaidOnce(payments)
-	s.check(steps, "replication", "greenbank", "bluebank")
+	s.until("users/admin", "payhub doctor || true", "differs in bluebank.fees.maxPercent")
+	s.check(steps, "replication,settings", "greenbank", "bluebank")
 	s.until("users/admin", "payhub config history", "lower fees")
 }
 
