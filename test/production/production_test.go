@@ -144,7 +144,7 @@ func TestOneNodeIsRestoredWithItsFiles(t *testing.T) {
 	s.expectPaidOnce(payments)
 	s.until("users/admin", "payhub doctor || true", "differs in bluebank.fees.maxPercent")
 	s.check(steps, "replication,settings", "greenbank", "bluebank")
-	s.until("users/admin", "payhub config history", "lower fees")
+	s.until("users/operator", "payhub config history", "lower fees") // An administrator gets reasons masked.
 }
 
 // The standby is a copy of the primary's files from before the last payment.
