@@ -134,7 +134,7 @@ func (p *payer) play(ctx context.Context, r row, number int) (id string, err err
 	}
 	payee := map[string]any{"partyIdType": r.idType, "partyIdentifier": r.id}
 	if r.idType == "ACCOUNT_ID" {
-		payee["fspId"] = "ttkpayeefsp"
+		payee["fspId"] = "nonexistentpayeefsp" // The rules send their errors under this name, or under one of the switch.
 	}
 	currency := "USD"
 	if r.abroad {
