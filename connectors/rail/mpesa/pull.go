@@ -33,7 +33,7 @@ func (r *Rail) Received(ctx context.Context, from, to time.Time) ([]rail.Incomin
 		receipts[row.TransactionID] = true
 		payment, err := incoming(row.TransactionID, row.MSISDN, row.BillReference, row.Amount)
 		if err == nil {
-			// The time ends with Z, although the periods of pulls are local. If it is UTC after all, the money only looks older.
+			// The time ends with Z, although the periods of pulls are local. If it is really UTC, the money only looks older.
 			payment.PaidAt = inNairobi("2006-01-02T15:04:05", strings.TrimSuffix(string(row.TrxDate), "Z"))
 			payments = append(payments, payment)
 		}

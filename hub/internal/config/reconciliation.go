@@ -23,7 +23,8 @@ func (r Reconciliation) validate(tenant string, refuse func(key, format string, 
 	r.MaxExplained.validate(tenant, "maxExplained", refuse)
 	r.MaxExplainedPerDay.validate(tenant, "maxExplainedPerDay", refuse)
 	if _, err := time.LoadLocation(r.TimeZone); err != nil {
-		refuse("hub.tenants", "has a tenant %q whose reconciliation.timeZone is %q: must be a time zone such as Africa/Nairobi", tenant, r.TimeZone)
+		refuse("hub.tenants", "has a tenant %q whose reconciliation.timeZone is %q: must be a time zone such as Africa/Nairobi",
+			tenant, r.TimeZone)
 	}
 	if at, err := time.Parse("15:04", r.Daily); r.Daily != "" && (err != nil || at.Format("15:04") != r.Daily) {
 		refuse("hub.tenants", `has a tenant %q whose reconciliation.daily is %q: must be a time of day such as "02:00"`, tenant, r.Daily)
