@@ -3,6 +3,7 @@ package sdk
 import (
 	"fmt"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/oauth2"
@@ -29,6 +30,7 @@ type Client struct {
 	engine   enginepb.EngineClient
 	tenant   string
 	longPoll time.Duration
+	format   *atomic.Pointer[knownFormat]
 }
 
 // ClientOption sets something of a client.
@@ -93,7 +95,7 @@ func Dial(address string, options ...ClientOption) (*Client, error) {
 	}
 	return &Client{
 		conn: conn, gateway: gatewaypb.NewGatewayClient(conn), engine: enginepb.NewEngineClient(conn),
-		tenant: d.tenant, longPoll: d.longPoll,
+		tenant: d.tenant, longPoll: d.longPoll, format: new(atomic.Pointer[knownFormat]),
 	}, nil
 }
 

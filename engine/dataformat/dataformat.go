@@ -13,7 +13,8 @@ type Range struct{ Oldest, Newest int }
 // records and state that a program of format 2 cannot read. Format 4 allows payments whose rules a program of format 3 does not know,
 // and format 5 those whose rules a program of format 4 does not know. Format 6 allows corrections and receivables.
 // Format 7 allows undoing a return, and settling a difference with a customer. Format 8 allows named grants.
-func Known() Range { return Range{Oldest: 1, Newest: 8} }
+// Format 9 allows several hooks, and agreements.
+func Known() Range { return Range{Oldest: 1, Newest: 9} }
 
 // OldestWritten is the oldest data format at which this program executes commands. Older data is read, and raised before the first command.
 const OldestWritten = 8

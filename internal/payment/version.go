@@ -18,6 +18,9 @@ const (
 	CurrentRules RulesVersion = 4
 )
 
+// CurrentFormat is the newest data format. A hub stores nothing that the format before it cannot read, until the cluster writes this one.
+const CurrentFormat = 9
+
 // Ruleset lists every difference between the versions. The zero value is [FirstRules].
 type Ruleset struct {
 	restoreRules
