@@ -23,10 +23,7 @@ func checkEventSubProcess(m *model, n, start *node) {
 		}
 		m.fail(n, "Start events in event subprocesses must be one of: message, timer, error, signal or escalation")
 	}
-	connected := slices.ContainsFunc(n.parent.childrenNamed(bpmnNamespace, "sequenceFlow"), func(f *node) bool {
-		return local(f.value("sourceRef")) == n.id() || local(f.value("targetRef")) == n.id()
-	})
-	if connected || len(m.attached[n]) > 0 {
+	if m.connected[n] || len(m.attached[n]) > 0 {
 		m.fail(n, "An event sub-process must not have sequence flows or boundary events")
 	}
 }

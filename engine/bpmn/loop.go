@@ -7,7 +7,7 @@ import "strings"
 // there is none. As in Zeebe, loops of gateways alone are not looked for.
 // It names the elements on the way, the first one again at the end.
 func straightThroughLoop(p *Process) []*Element {
-	t := tarjan{index: make([]int, len(p.Elements)), low: make([]int, len(p.Elements)), component: make([]int, len(p.Elements))}
+	t := newTarjan(p, straightSuccessors)
 	for _, e := range p.Elements {
 		if passes(e) && t.index[e.Index] == 0 {
 			t.visit(e)
@@ -89,8 +89,21 @@ func straightSuccessors(e *Element, visit func(*Element)) {
 	}
 }
 
-// tarjan finds the strongly connected components of what passes.
+// OnCycles reports for each element, by its index, whether a path of successors leads back to it.
+func (p *Process) OnCycles(successors func(e *Element, visit func(*Element))) []bool {
+	t, onCycle := newTarjan(p, successors), make([]bool, len(p.Elements))
+	for i, e := range p.Elements {
+		if t.index[i] == 0 {
+			t.visit(e)
+		}
+		successors(e, func(s *Element) { onCycle[i] = onCycle[i] || t.component[s.Index] == t.component[i] })
+	}
+	return onCycle
+}
+
+// tarjan finds the strongly connected components of a process.
 type tarjan struct {
+	successors func(e *Element, visit func(*Element))
 	index, low []int
 	// component numbers the components from 1; 0 while an element is open.
 	component []int
@@ -99,11 +112,16 @@ type tarjan struct {
 	closed    int
 }
 
+func newTarjan(p *Process, successors func(*Element, func(*Element))) *tarjan {
+	n := len(p.Elements)
+	return &tarjan{successors: successors, index: make([]int, n), low: make([]int, n), component: make([]int, n)}
+}
+
 func (t *tarjan) visit(e *Element) {
 	t.next++
 	t.index[e.Index], t.low[e.Index] = t.next, t.next
 	t.stack = append(t.stack, e)
-	straightSuccessors(e, func(s *Element) {
+	t.successors(e, func(s *Element) {
 		switch {
 		case t.index[s.Index] == 0:
 			t.visit(s)
@@ -133,7 +151,7 @@ func (t *tarjan) wayBack(from *Element) []*Element {
 	for len(queue) > 0 {
 		e := queue[0]
 		queue = queue[1:]
-		straightSuccessors(e, func(s *Element) {
+		t.successors(e, func(s *Element) {
 			if t.component[s.Index] == t.component[from.Index] && before[s] == nil {
 				before[s] = e
 				queue = append(queue, s)

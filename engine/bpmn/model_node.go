@@ -22,8 +22,10 @@ type model struct {
 	used map[*node]usage
 	// handlers holds what the associations of a boundary event lead to.
 	handlers map[*node][]*node
-	lists    map[list][]*node
-	findings []Finding
+	// connected has the nodes that a sequence flow of their scope refers to.
+	connected map[*node]bool
+	lists     map[list][]*node
+	findings  []Finding
 	// expressions are those that have compiled, by their text.
 	expressions map[string]*feel.Expression
 }
@@ -40,7 +42,7 @@ func newModel(doc *node) (*model, error) {
 	m := &model{
 		doc: doc, byID: map[string]*node{}, attached: map[*node][]*node{}, used: map[*node]usage{}, lists: map[list][]*node{},
 	}
-	m.handlers = map[*node][]*node{}
+	m.handlers, m.connected = map[*node][]*node{}, map[*node]bool{}
 	m.expressions = map[string]*feel.Expression{}
 	var err error
 	doc.walk(func(n *node) bool {
@@ -108,6 +110,12 @@ func (m *model) refer(n *node) {
 	case "boundaryEvent":
 		if a := m.byID[n.value("attachedToRef")]; a != nil {
 			m.attached[a] = append(m.attached[a], n)
+		}
+	case "sequenceFlow":
+		for _, attr := range [...]string{"sourceRef", "targetRef"} {
+			if end := m.byID[local(n.value(attr))]; end != nil && end.parent == n.parent {
+				m.connected[end] = true
+			}
 		}
 	case "association":
 		if source, target := m.reference(n, "sourceRef", "boundaryEvent"), m.byID[local(n.value("targetRef"))]; source != nil && target != nil && !silent(target.name) {

@@ -18,8 +18,10 @@ func (p *Process) Warnings() (found []Finding) {
 		found = append(found, Finding{Element: id, Text: "its loop marker is ignored, so it runs once: " +
 			"draw the loop with a gateway, or make the activity multi-instance"})
 	}
+	loops, locals := p.compensatedLoops(), p.declarations()
+	checks := []func(*Element) string{loops.interruptedLoop, loops.handlerWithoutItem, p.adHocJoin, locals.sharedVariable, secondHandler}
 	for _, e := range p.Elements {
-		for _, check := range []func(*Element) string{p.interruptedLoop, p.handlerWithoutItem, p.adHocJoin, sharedVariable, secondHandler} {
+		for _, check := range checks {
 			if text := check(e); text != "" {
 				found = append(found, Finding{Element: e.ID, Text: text})
 			}
@@ -85,18 +87,33 @@ func (e *Element) inside(scope *Element) bool {
 	return false
 }
 
-// compensatedFromOutside reports whether a loop has a compensation handler in it, and a throw event outside it.
-func (p *Process) compensatedFromOutside(loop *Element) bool {
-	hasHandler := func(e *Element) bool { return e.CompensationBoundary() != nil && e.inside(loop) }
-	throws := func(e *Element) bool {
-		return e.Event == EventCompensation && (e.Type == IntermediateThrowEvent || e.Type == EndEvent) && !e.inside(loop)
+// compensatedLoops has the loops with a compensation handler in them, and a throw event outside them.
+type compensatedLoops map[*Element]bool
+
+func (p *Process) compensatedLoops() compensatedLoops {
+	hasHandler, throwsIn := make([]bool, len(p.Elements)), make([]int, len(p.Elements))
+	for i, e := range slices.Backward(p.Elements) { // a scope comes before its elements
+		hasHandler[i] = hasHandler[i] || e.CompensationBoundary() != nil
+		if e.Event == EventCompensation && (e.Type == IntermediateThrowEvent || e.Type == EndEvent) {
+			throwsIn[i]++
+		}
+		if scope := e.Parent; scope != nil {
+			hasHandler[scope.Index] = hasHandler[scope.Index] || hasHandler[i]
+			throwsIn[scope.Index] += throwsIn[i]
+		}
 	}
-	return p.Has(EventCompensation) && slices.ContainsFunc(p.Elements, hasHandler) && slices.ContainsFunc(p.Elements, throws)
+	loops := compensatedLoops{}
+	for i, e := range p.Elements {
+		if e.Loop != nil && hasHandler[i] && throwsIn[i] < throwsIn[p.Root().Index] {
+			loops[e] = true
+		}
+	}
+	return loops
 }
 
 // interruptedLoop warns of a compensable loop that an event can terminate.
-func (p *Process) interruptedLoop(e *Element) string {
-	if e.Loop == nil || !p.compensatedFromOutside(e) {
+func (loops compensatedLoops) interruptedLoop(e *Element) string {
+	if !loops[e] {
 		return ""
 	}
 	for scope := e; scope != nil; scope = scope.Parent {
@@ -111,13 +128,13 @@ func (p *Process) interruptedLoop(e *Element) string {
 }
 
 // handlerWithoutItem warns of the compensation handler of an activity that is a loop or lies in one.
-func (p *Process) handlerWithoutItem(e *Element) string {
+func (loops compensatedLoops) handlerWithoutItem(e *Element) string {
 	boundary := e.CompensationBoundary()
 	if boundary == nil || boundary.Handler.Loop != nil {
 		return ""
 	}
 	for loop := e; loop != nil; loop = loop.Parent {
-		if loop.Loop != nil && p.compensatedFromOutside(loop) {
+		if loops[loop] {
 			return fmt.Sprintf("its compensation handler %s sees neither the item nor any other local variable of the loop %s: "+
 				"collect what it needs in the output collection, and make the handler a loop over that", boundary.Handler.ID, loop.ID)
 		}

@@ -6,12 +6,12 @@ import (
 )
 
 // sharedVariable warns of an element in a parallel loop that sets a variable which its iteration does not declare.
-func sharedVariable(e *Element) string {
+func (locals declarations) sharedVariable(e *Element) string {
 	if e.Parent == nil || e.Parent.Loop != nil { // a looped activity sets its result and has it collected in one step
 		return ""
 	}
-	for _, name := range e.results() {
-		for scope := e.Parent; scope != nil && !scope.declares(name); scope = scope.Parent {
+	for _, name := range locals.results(e) {
+		for scope := e.Parent; scope != nil && !locals[declaration{scope, name}]; scope = scope.Parent {
 			if scope.Loop != nil && !scope.Loop.Sequential {
 				return fmt.Sprintf("the parallel iterations of %s share the variable %s, and overwrite each other's value: "+
 					"give %[1]s an input mapping with the target %[2]s", scope.ID, name)
@@ -23,7 +23,7 @@ func sharedVariable(e *Element) string {
 
 // results lists the variables that the model has an element set outside itself. It omits those that are computed from their own
 // value, because a running total is shared on purpose.
-func (e *Element) results() (names []string) {
+func (locals declarations) results(e *Element) (names []string) {
 	for _, output := range e.Outputs {
 		if output.Source == nil || !slices.Contains(output.Source.Variables(), output.Target[0]) {
 			names = append(names, output.Target[0])
@@ -39,18 +39,30 @@ func (e *Element) results() (names []string) {
 	case e.Loop != nil:
 		result = e.Loop.OutputCollection
 	}
-	if result != "" && !e.declares(result) {
+	if result != "" && !locals[declaration{e, result}] {
 		names = append(names, result)
 	}
 	return names
 }
 
-// declares reports whether each instance of an element has a local variable with this name.
-func (e *Element) declares(name string) bool {
-	if e.Parent != nil && e.Parent.Loop != nil {
-		if loop := e.Parent.Loop; name == loop.InputElement || name == OutputVariable(loop.OutputElement) {
-			return true
+// declaration is a local variable that each instance of an element has.
+type declaration struct {
+	element *Element
+	name    string
+}
+
+type declarations map[declaration]bool
+
+func (p *Process) declarations() declarations {
+	locals := declarations{}
+	for _, e := range p.Elements {
+		for _, input := range e.Inputs {
+			locals[declaration{e, input.Target[0]}] = true
+		}
+		if loop := e.Loop; loop != nil {
+			locals[declaration{loop.Inner, loop.InputElement}] = true
+			locals[declaration{loop.Inner, OutputVariable(loop.OutputElement)}] = true
 		}
 	}
-	return slices.ContainsFunc(e.Inputs, func(input Mapping) bool { return input.Target[0] == name })
+	return locals
 }

@@ -65,7 +65,7 @@ func (n *node) adopt(child *node) {
 
 func (n *node) id() string { return n.value("id") }
 
-func (n *node) is(space, name string) bool { return n.space == space && n.name == name }
+func (n *node) is(space, name string) bool { return n.name == name && n.space == space }
 
 // childrenNamed are the direct children of that name, in document order.
 func (n *node) childrenNamed(space, name string) []*node {

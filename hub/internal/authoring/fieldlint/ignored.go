@@ -3,7 +3,6 @@ package fieldlint
 import (
 	"slices"
 
-	"github.com/payhub/payhub/connectors/http"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/connectors/sdk/trace"
 	"github.com/payhub/payhub/engine/bpmn"
@@ -20,10 +19,13 @@ var otherRESTInputs = []string{"tenantId", trace.Parent, trace.State, "skipEncod
 
 // ignoredParts finds what an author has written, and nothing reads.
 func ignoredParts(p *bpmn.Process) []string {
-	found := ignoredConditions(p)
+	found, reads := ignoredConditions(p), map[string][]string{}
+	for _, f := range p.Formulas() {
+		reads[f.Element] = append(reads[f.Element], f.Expr.Variables()...)
+	}
 	for _, e := range p.Elements {
 		if isREST(e) {
-			found = append(found, located(p, e.ID, ignoredByConnector(p, e)...)...)
+			found = append(found, located(p, e.ID, ignoredByConnector(e, reads[e.ID])...)...)
 		}
 	}
 	return found
@@ -39,18 +41,14 @@ func ignoredConditions(p *bpmn.Process) (found []string) {
 	return found
 }
 
-func ignoredByConnector(p *bpmn.Process, e *bpmn.Element) (problems []string) {
+// ignoredByConnector checks a REST task whose own expressions read some variables.
+func ignoredByConnector(e *bpmn.Element, ownReads []string) (problems []string) {
 	for _, h := range e.Task.Headers {
 		if !slices.Contains(restHeaders, h.Key) {
 			problems = append(problems, "its task header "+h.Key+" is ignored: check its spelling, or put an HTTP header into the input headers")
 		}
 	}
-	read := slices.Concat(http.Handlers(http.Options{})[0].Variables(), otherRESTInputs)
-	for _, f := range p.Formulas() {
-		if f.Element == e.ID {
-			read = append(read, f.Expr.Variables()...)
-		}
-	}
+	read := slices.Concat(restHandler().Variables(), otherRESTInputs, ownReads)
 	for _, m := range e.Inputs {
 		if !slices.Contains(read, m.Target[0]) {
 			problems = append(problems, "its input "+m.Target[0]+" is not sent, because the REST connector has no input of that name")

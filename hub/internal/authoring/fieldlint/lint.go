@@ -25,7 +25,7 @@ func Warnings(p *bpmn.Process, isFlow bool) []string {
 // Faults lists the [Warnings] that prove a rule of a flow or a hook wrong. Any other process may get variables of any shape.
 func Faults(p *bpmn.Process, isFlow bool) []string {
 	own := assignmentsOf(p).names
-	isHook := readsPayment(p) && (slices.Contains(own, "allowed") || slices.Contains(own, "fee"))
+	isHook := readsPayment(p) && (own["allowed"] || own["fee"])
 	if !isFlow && !isHook {
 		return nil
 	}
@@ -43,7 +43,7 @@ func likelyScope(p *bpmn.Process, isFlow bool) scope {
 	switch {
 	case isFlow:
 		return scope{known: withFacts(ofFlow(), p), hasFacts: true}
-	case slices.Contains(own, "allowed") && readsPayment(p):
+	case own["allowed"] && readsPayment(p):
 		return hookScope(contract.HookScreening)
 	case !readsPayment(p):
 		return scope{known: variables{}}
@@ -154,7 +154,7 @@ func forgottenEqualsSigns(p *bpmn.Process, start scope) (found []string) {
 				continue
 			}
 			isKnownPath := func(r feel.Read) bool {
-				return len(r.Path) > 1 && (start.known[r.Path[0]] != nil || slices.Contains(own.names, r.Path[0]))
+				return len(r.Path) > 1 && (start.known[r.Path[0]] != nil || own.names[r.Path[0]])
 			}
 			isJSONBody := m.Target[0] == "body" && json.Valid([]byte(m.Text))
 			isContext := strings.HasPrefix(strings.TrimSpace(m.Text), "{") && !isJSONBody

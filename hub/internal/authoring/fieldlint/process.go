@@ -1,9 +1,9 @@
 package fieldlint
 
 import (
-	"maps"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/payhub/payhub/connectors/http"
 	"github.com/payhub/payhub/connectors/sdk"
@@ -14,31 +14,65 @@ import (
 
 // assignments are the variables that a process sets itself.
 type assignments struct {
-	names []string
+	names map[string]bool
+	// locals has the elements with an input mapping, by its target.
+	locals map[string]map[*bpmn.Element]bool
+	// outputs has the sources of the output mappings.
+	outputs map[bpmn.Formula]bool
 	// open is true if a worker, a user, a message or a called process can set variables that the model does not name.
 	open bool
 }
 
-func assignmentsOf(p *bpmn.Process) (a assignments) {
-	for _, e := range p.Elements {
-		for _, m := range e.Outputs {
-			a.names = append(a.names, m.Target[0])
+func (a assignments) add(names ...string) {
+	for _, name := range names {
+		a.names[name] = true
+	}
+}
+
+// addMappings notes the targets of an element's mappings.
+func (a assignments) addMappings(e *bpmn.Element) {
+	for _, m := range e.Inputs {
+		if a.locals[m.Target[0]] == nil {
+			a.locals[m.Target[0]] = map[*bpmn.Element]bool{}
 		}
+		a.locals[m.Target[0]][e] = true
+	}
+	for _, m := range e.Outputs {
+		a.add(m.Target[0])
+		a.outputs[bpmn.Formula{Element: e.ID, Expr: m.Source}] = true
+	}
+}
+
+// isLocal reports whether an element, or a scope around it, has an input mapping to a variable.
+func (a assignments) isLocal(name string, e *bpmn.Element) bool {
+	for mappers := a.locals[name]; e != nil && mappers != nil; e = e.Parent {
+		if mappers[e] {
+			return true
+		}
+	}
+	return false
+}
+
+func assignmentsOf(p *bpmn.Process) assignments {
+	a := assignments{names: map[string]bool{}, locals: map[string]map[*bpmn.Element]bool{}, outputs: map[bpmn.Formula]bool{}}
+	for _, e := range p.Elements {
+		a.addMappings(e)
 		a.open = a.open || len(e.Listeners) > 0 || e.AdHoc != nil
 		switch {
 		case e.Script != nil:
-			a.names = append(a.names, e.Script.ResultVariable)
+			a.add(e.Script.ResultVariable)
 		case e.Decision != nil:
-			a.names = append(a.names, e.Decision.ResultVariable)
+			a.add(e.Decision.ResultVariable)
 		case e.Loop != nil:
-			a.names = append(a.names, e.Loop.InputElement, e.Loop.OutputCollection,
+			a.add(e.Loop.InputElement, e.Loop.OutputCollection,
 				"loopCounter", "numberOfInstances", "numberOfActiveInstances", "numberOfCompletedInstances", "numberOfTerminatedInstances")
 			if e.Loop.OutputElement != nil {
-				a.names = append(a.names, e.Loop.OutputElement.Variables()...)
+				a.add(e.Loop.OutputElement.Variables()...)
 			}
 		case isREST(e):
 			results, complete := resultsOf(e)
-			a.names, a.open = append(a.names, results...), a.open || !complete
+			a.add(results...)
+			a.open = a.open || !complete
 		case len(e.Outputs) == 0:
 			a.open = a.open || receivesVariables(e)
 		}
@@ -86,47 +120,28 @@ func resultsOf(e *bpmn.Element) (names []string, complete bool) {
 	return names, isContext && strings.HasPrefix(source, "{") && strings.HasSuffix(source, "}")
 }
 
+var constants = sync.OnceValue(func() []string { return payment.Rules().Constant })
+
 // mapsConstant reports whether the output mappings of an element read a variable of that name which it has received, and not the hub's.
 func mapsConstant(e *bpmn.Element, name string) bool {
-	return len(e.Outputs) > 0 && slices.Contains(payment.Rules().Constant, name)
+	return len(e.Outputs) > 0 && slices.Contains(constants(), name)
 }
 
 // of returns the scope of an expression, given that in which the process starts.
 func (s scope) of(p *bpmn.Process, f bpmn.Formula, own assignments) scope {
-	s = s.at(p, f.Element, own)
 	e := p.Element(f.Element)
-	if e != nil && e.Loop != nil {
-		e = e.Loop.Inner
-	}
-	isOutput := e != nil && slices.ContainsFunc(e.Outputs, func(m bpmn.Mapping) bool { return m.Source == f.Expr })
-	for name := range s.known {
-		if isOutput && receivesVariables(e) && mapsConstant(e, name) {
-			s.known[name] = anything
-		}
-	}
-	return s
-}
-
-// at returns the scope of the expressions of an element or a sequence flow, given that in which the process starts.
-func (s scope) at(p *bpmn.Process, id string, own assignments) scope {
-	s.known = maps.Clone(s.known)
-	e := p.Element(id)
-	if flow := p.Flow(id); flow != nil {
+	if flow := p.Flow(f.Element); flow != nil {
 		e = flow.Source.Parent
 	}
 	if e != nil && e.Loop != nil {
 		e = e.Loop.Inner
 	}
-	if own.open || e != nil && receivesVariables(e) { // its output mappings read what it has received
+	receives := e != nil && receivesVariables(e) // its output mappings read what it has received
+	if own.open || receives {
 		s.closed = ""
 	}
-	for ; e != nil; e = e.Parent {
-		for _, m := range e.Inputs {
-			s.known[m.Target[0]] = anything
-		}
-	}
-	for _, name := range own.names {
-		s.known[name] = anything
+	s.isOwn = func(name string) bool {
+		return own.names[name] || own.isLocal(name, e) || receives && own.outputs[f] && mapsConstant(e, name)
 	}
 	return s
 }

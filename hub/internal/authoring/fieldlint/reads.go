@@ -17,6 +17,8 @@ type scope struct {
 	closed string
 	// hasFacts is true if no result from outside the model can replace a known variable.
 	hasFacts bool
+	// isOwn reports whether the model sets a variable itself, which then may have any value. It may be nil.
+	isOwn func(name string) bool
 }
 
 // problems lists the reads that cannot do what their author means.
@@ -32,7 +34,7 @@ func (s scope) problems(reads []feel.Read) (found []string) {
 func (s scope) problem(r feel.Read) string {
 	shape := s.known[r.Path[0]]
 	switch {
-	case shape == nil && s.closed == "":
+	case shape == nil && s.closed == "", s.isOwn != nil && s.isOwn(r.Path[0]):
 		return ""
 	case shape == nil:
 		return fmt.Sprintf("%s is always null, because %s", r.Path[0], s.closed)

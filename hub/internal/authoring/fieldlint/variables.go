@@ -3,8 +3,10 @@ package fieldlint
 import (
 	"maps"
 	"slices"
+	"sync"
 
 	"github.com/payhub/payhub/connectors/http"
+	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/connectors/sdk/schema"
 	"github.com/payhub/payhub/engine/bpmn"
 	"github.com/payhub/payhub/engine/record"
@@ -61,10 +63,13 @@ func ofHook(hook string) variables {
 	return variables{"payment": subject, "role": oneOf(contract.RolePayer, contract.RolePayee), record.StrictVariable: anything}
 }
 
+// restHandler saves building the handler's schemas for each task.
+var restHandler = sync.OnceValue(func() sdk.Handler { return http.Handlers(http.Options{})[0] })
+
 // ofResponse returns what the headers of a REST task can read of its response.
 func ofResponse() variables {
 	fields := variables{"document": anything} // Camunda's, which is always null here
-	for _, f := range http.Handlers(http.Options{})[0].Output().Properties {
+	for _, f := range restHandler().Output().Properties {
 		fields[f.Name] = f.Schema
 	}
 	return fields

@@ -18,13 +18,13 @@ type Tenant struct {
 // CheckAttributes adds a warning for each attribute that a model reads, and that the hub does not read from the accounts.
 func CheckAttributes(files []File, tenants []Tenant) {
 	for i := range files {
-		f := &files[i]
+		f, warned := &files[i], map[string]bool{}
 		warn := func(where string, ids []string, reads []fieldlint.Attribute) {
 			for _, read := range reads {
 				cause := unlisted(tenants, ids, read)
 				warning := fmt.Sprintf("%s: %s never has %s, because %s in accountAttributes", where, read.Of, read.Name, cause)
-				if cause != "" && !slices.Contains(f.Warnings, warning) {
-					f.Warnings = append(f.Warnings, warning)
+				if cause != "" && !warned[warning] {
+					f.Warnings, warned[warning] = append(f.Warnings, warning), true
 				}
 			}
 		}

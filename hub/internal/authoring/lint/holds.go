@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/payhub/payhub/engine/bpmn"
 	"github.com/payhub/payhub/flows"
@@ -13,11 +14,12 @@ import (
 
 // openHolds warns of each end that a process can reach from an ams.hold task without a booking or release.
 func openHolds(p *bpmn.Process) (found []string) {
+	known := sync.OnceValue(func() settlements { return settlementsOf(p) })
 	for _, hold := range p.Elements {
 		if jobTypeOf(hold) != contract.JobHold {
 			continue
 		}
-		s := holdSearch{process: p, variable: "result", seen: map[holdState]bool{}}
+		s := holdSearch{settlements: known(), variable: "result", seen: map[holdState]bool{}, isEnd: map[*bpmn.Element]bool{}}
 		if len(hold.Outputs) > 0 {
 			s.variable = strings.Join(hold.Outputs[0].Target, ".")
 		}
@@ -46,10 +48,11 @@ type holdState struct {
 
 // holdSearch follows the paths from one hold task.
 type holdSearch struct {
-	process  *bpmn.Process
+	settlements
 	variable string // that has the hold's result
 	seen     map[holdState]bool
 	ends     []*bpmn.Element
+	isEnd    map[*bpmn.Element]bool
 }
 
 func (s *holdSearch) enter(at holdState) {
@@ -59,7 +62,7 @@ func (s *holdSearch) enter(at holdState) {
 	s.seen[at] = true
 	switch e := at.at; {
 	case jobTypeOf(e) == contract.JobHold: // has a search of its own
-	case s.settles(e):
+	case s.settles[e.Index]:
 		for _, boundary := range e.Boundary {
 			s.enter(holdState{boundary, at.outcome})
 		}
@@ -82,9 +85,9 @@ func (s *holdSearch) leave(at holdState) {
 	case e.Link != nil:
 	case len(e.Outgoing) == 0 && e.Parent.Parent != nil:
 		s.leave(holdState{e.Parent, at.outcome})
-	case len(e.Outgoing) == 0 && !slices.Contains(s.ends, e):
-		s.ends = append(s.ends, e)
-	case e.Type != bpmn.ExclusiveGateway && e.Type != bpmn.EventBasedGateway && len(e.Outgoing) > 1 && s.reachesSettlement(e, map[*bpmn.Element]bool{}):
+	case len(e.Outgoing) == 0 && !s.isEnd[e]:
+		s.ends, s.isEnd[e] = append(s.ends, e), true
+	case e.Type != bpmn.ExclusiveGateway && e.Type != bpmn.EventBasedGateway && len(e.Outgoing) > 1 && s.leadsToOne[e.Index]:
 		return // a parallel branch may end first
 	}
 	certain := false
@@ -124,21 +127,37 @@ func (s *holdSearch) condition(flow *bpmn.SequenceFlow, outcome contract.Outcome
 	return possible, certain
 }
 
-// settles reports whether an element may book or release a hold. A call of a process that is not built in may.
-func (s *holdSearch) settles(e *bpmn.Element) bool {
+// settlements has for each element, by its index, whether it may book or release a hold, and whether it leads to one that may.
+type settlements struct{ settles, leadsToOne []bool }
+
+func settlementsOf(p *bpmn.Process) settlements {
+	s := settlements{settles: make([]bool, len(p.Elements)), leadsToOne: make([]bool, len(p.Elements))}
+	var open []*bpmn.Element
+	for i, e := range slices.Backward(p.Elements) { // a scope comes before its elements
+		if s.settles[i] = s.settles[i] || maySettle(e); !s.settles[i] {
+			continue
+		}
+		open = append(open, e)
+		if e.Parent != nil && e.Parent.Task == nil {
+			s.settles[e.Parent.Index] = true
+		}
+	}
+	for ; len(open) > 0; open = open[1:] {
+		if e := open[0]; !s.leadsToOne[e.Index] {
+			s.leadsToOne[e.Index] = true
+			for _, flow := range e.Incoming {
+				open = append(open, flow.Source)
+			}
+		}
+	}
+	return s
+}
+
+// maySettle reports whether an element may book or release a hold. A call of a process that is not built in may.
+func maySettle(e *bpmn.Element) bool {
 	if e.Called != nil {
 		_, builtIn := flows.Find(e.Called.ProcessID.Text())
 		return !builtIn
 	}
-	jobType := jobTypeOf(e)
-	return jobType == contract.JobBook || jobType == contract.JobRelease ||
-		e.Task == nil && slices.ContainsFunc(s.process.Elements, func(child *bpmn.Element) bool { return child.Parent == e && s.settles(child) })
-}
-
-func (s *holdSearch) reachesSettlement(e *bpmn.Element, seen map[*bpmn.Element]bool) bool {
-	if seen[e] {
-		return false
-	}
-	seen[e] = true
-	return s.settles(e) || slices.ContainsFunc(e.Outgoing, func(f *bpmn.SequenceFlow) bool { return s.reachesSettlement(f.Target, seen) })
+	return jobTypeOf(e) == contract.JobBook || jobTypeOf(e) == contract.JobRelease
 }

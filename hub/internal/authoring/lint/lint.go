@@ -87,12 +87,12 @@ func lintMoneyTasks(files []File) {
 	for _, f := range files {
 		all = append(all, f.models...)
 	}
-	found, find := moneytask.Lint(all), moneytask.FinderOf(all)
+	found, isFlow, effects := moneytask.Lint(all), moneytask.InEach(all), effectsIn(all)
 	for i := range files {
 		for _, p := range files[i].models {
-			files[i].Warnings = append(files[i].Warnings, slices.Concat(found[p], loopWarnings(p, all), selfStarts(p, all))...)
-			files[i].Warnings = append(files[i].Warnings, fieldlint.Warnings(p, moneytask.In(p, find))...)
-			files[i].Faults = append(files[i].Faults, fieldlint.Faults(p, moneytask.In(p, find))...)
+			files[i].Warnings = append(files[i].Warnings, slices.Concat(found[p], loopWarnings(p, effects), selfStarts(p, effects))...)
+			files[i].Warnings = append(files[i].Warnings, fieldlint.Warnings(p, isFlow[p])...)
+			files[i].Faults = append(files[i].Faults, fieldlint.Faults(p, isFlow[p])...)
 		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/payhub/payhub/engine/bpmn"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/authoring/moneytask"
 )
 
 var (
@@ -21,22 +22,34 @@ var (
 	addingJobs = []string{string(contract.StepFee), string(contract.StepSplit)}
 )
 
-// loopWarnings finds the money tasks that a loop of a process repeats without a pause, or to no effect. all are the processes that it
-// may call.
-func loopWarnings(p *bpmn.Process, all []*bpmn.Process) (found []string) {
+// effects report what an element does with money, itself or through the processes that it calls.
+type effects struct {
+	moves, mayOrder, transfers func(*bpmn.Element) bool
+}
+
+func effectsIn(all []*bpmn.Process) effects {
+	return effects{
+		moves:     runs(all, movingJobs, payingFlows),
+		mayOrder:  runs(all, append([]string{contract.JobTransferStart}, orderingJobs...), nil),
+		transfers: runs(all, []string{string(contract.StepTransfer)}, []string{contract.PaymentBetweenAccounts}),
+	}
+}
+
+// loopWarnings finds the money tasks that a loop of a process repeats without a pause, or to no effect.
+func loopWarnings(p *bpmn.Process, does effects) (found []string) {
+	spins, repeats := onCycles(p, waits), onCycles(p, func(*bpmn.Element) bool { return false })
 	for _, e := range p.Elements {
 		warn := func(text string) { found = append(found, fmt.Sprintf("process %s: element %s: %s", p.ID, e.ID, text)) }
 		jobType := jobTypeOf(e)
 		orders, adds := slices.Contains(orderingJobs, jobType), slices.Contains(addingJobs, jobType)
-		moves := runs(e, all, movingJobs, payingFlows, map[*bpmn.Process]bool{})
-		mayOrder := runs(e, all, append([]string{contract.JobTransferStart}, orderingJobs...), nil, map[*bpmn.Process]bool{})
+		moves, mayOrder := does.moves(e), does.mayOrder(e)
 		if !moves && !mayOrder && !adds {
 			continue
 		}
-		if (moves || mayOrder) && reachesItself(e, waits) {
+		if (moves || mayOrder) && spins[e.Index] {
 			warn("a loop without a timer repeats it as fast as it fails: put a timer into the loop, and limit its rounds")
 		}
-		if !reachesItself(e, func(*bpmn.Element) bool { return false }) && !inMultiInstance(e) {
+		if !repeats[e.Index] && !inMultiInstance(e) {
 			continue
 		}
 		switch {
@@ -52,18 +65,23 @@ func loopWarnings(p *bpmn.Process, all []*bpmn.Process) (found []string) {
 	return found
 }
 
-// runs reports whether an element is one of some jobs or calls one of some flows, itself or through the processes that it calls.
-func runs(e *bpmn.Element, all []*bpmn.Process, jobTypes, flows []string, seen map[*bpmn.Process]bool) bool {
-	if e.Called == nil {
-		return slices.Contains(jobTypes, jobTypeOf(e))
+// runs returns a test of whether an element is one of some jobs or calls one of some flows, itself or through any of all.
+func runs(all []*bpmn.Process, jobTypes, flows []string) func(*bpmn.Element) bool {
+	byID := map[string]*bpmn.Process{}
+	for _, p := range all {
+		byID[p.ID] = p
 	}
-	id := e.Called.ProcessID.Text()
-	i := slices.IndexFunc(all, func(p *bpmn.Process) bool { return p.ID == id })
-	if i < 0 || seen[all[i]] {
-		return slices.Contains(flows, id)
+	itself := func(e *bpmn.Element) bool {
+		if e.Called == nil {
+			return slices.Contains(jobTypes, jobTypeOf(e))
+		}
+		id := e.Called.ProcessID.Text()
+		return byID[id] == nil && slices.Contains(flows, id)
 	}
-	seen[all[i]] = true
-	return slices.ContainsFunc(all[i].Elements, func(inner *bpmn.Element) bool { return runs(inner, all, jobTypes, flows, seen) })
+	having := moneytask.Having(all, func(id string) *bpmn.Process { return byID[id] }, itself)
+	return func(e *bpmn.Element) bool {
+		return itself(e) || e.Called != nil && having[byID[e.Called.ProcessID.Text()]]
+	}
 }
 
 // waits reports whether a token passes an element only after a time, or after something has happened outside the flow.
@@ -73,19 +91,19 @@ func waits(e *bpmn.Element) bool {
 	return asks || catches && (e.Timer != nil || e.Message != nil || e.Signal != nil)
 }
 
-// reachesItself reports whether a path leads from an element back to it, without passing one that stops it.
-func reachesItself(from *bpmn.Element, stops func(*bpmn.Element) bool) bool {
-	seen := map[*bpmn.Element]bool{}
-	for open := successors(from); len(open) > 0; open = open[1:] {
-		e := open[0]
-		if e == from || e == from.Parent && e.Loop != nil {
-			return true
+// onCycles reports for each element, by its index, whether a path leads back to it without passing one that stops it.
+func onCycles(p *bpmn.Process, stops func(*bpmn.Element) bool) []bool {
+	return p.OnCycles(func(e *bpmn.Element, visit func(*bpmn.Element)) {
+		if stops(e) {
+			return
 		}
-		if !seen[e] && !stops(e) {
-			seen[e], open = true, append(open, successors(e)...)
+		if e.Loop != nil {
+			visit(e.Loop.Inner)
 		}
-	}
-	return false
+		for _, next := range successors(e) {
+			visit(next)
+		}
+	})
 }
 
 // successors returns the elements that a token can enter next, whatever the conditions are.

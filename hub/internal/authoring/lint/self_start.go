@@ -13,12 +13,9 @@ import (
 var outcomeVariables = []string{"paymentOutcome", "startedPayment", contract.VarResponse}
 
 // selfStarts finds the tasks by which the flow of a transfer starts another transfer, whatever its own payment is. That transfer runs the
-// same flow. all are the processes that the flow may call.
-func selfStarts(p *bpmn.Process, all []*bpmn.Process) (found []string) {
-	transfers := func(e *bpmn.Element) bool {
-		return runs(e, all, []string{string(contract.StepTransfer)}, []string{contract.PaymentBetweenAccounts}, map[*bpmn.Process]bool{})
-	}
-	if !slices.ContainsFunc(p.Elements, transfers) {
+// same flow.
+func selfStarts(p *bpmn.Process, does effects) (found []string) {
+	if !slices.ContainsFunc(p.Elements, does.transfers) {
 		return nil
 	}
 	seen := map[*bpmn.Element]bool{}

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 
 	"github.com/payhub/payhub/engine/bpmn"
 	"github.com/payhub/payhub/flows/contract"
@@ -36,6 +37,7 @@ func (w *warnings) checkStartTarget(e *bpmn.Element) {
 
 // checkOwnFlow finds the tasks that only a payment's own flow may use, in a process that is none.
 func (w *warnings) checkOwnFlow(p *bpmn.Process, isCalled bool, find Finder) {
+	mayPay := sync.OnceValue(func() bool { return newModel(p, find).mayPay() })
 	for _, e := range p.Elements {
 		step := stepOf(e)
 		namesGrant := step == contract.JobPaymentStart && mapsField(e, "grant")
@@ -44,7 +46,7 @@ func (w *warnings) checkOwnFlow(p *bpmn.Process, isCalled bool, find Finder) {
 		case !namesGrant && step != contract.JobPaymentBalance && step != contract.JobPaymentTally:
 		case isCalled:
 			w.add(e, "%s, so it raises an incident in a called process: move the task to the caller", rule)
-		case !newModel(p, find).mayPay():
+		case !mayPay():
 			w.add(e, "%s, so it raises an incident in a hook or any other process: move the task to a flow that pays", rule)
 		}
 	}

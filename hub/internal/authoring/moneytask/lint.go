@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/payhub/payhub/engine/bpmn"
 	"github.com/payhub/payhub/flows"
@@ -23,6 +24,7 @@ func Lint(processes []*bpmn.Process) map[*bpmn.Process][]string {
 		}
 	}
 	find := FinderOf(processes)
+	isFlow := Having(processes, find, isMoneyTask)
 	found := map[*bpmn.Process][]string{}
 	for _, p := range processes {
 		var w warnings
@@ -34,7 +36,7 @@ func Lint(processes []*bpmn.Process) map[*bpmn.Process][]string {
 		}
 		w.checkStartNames(p)
 		w.checkOwnFlow(p, called[p.ID], find)
-		if !called[p.ID] && In(p, find) {
+		if !called[p.ID] && isFlow[p] {
 			m := newModel(p, find)
 			w.checkElements(m)
 			w.checkOrder(m)
@@ -90,9 +92,12 @@ func processOf(e *bpmn.Element) *bpmn.Element {
 	return e
 }
 
+// knownTasks saves building every task's schema for each element.
+var knownTasks = sync.OnceValue(tasks)
+
 // checkTask checks what one money task shows by itself.
 func (w *warnings) checkTask(e *bpmn.Element) {
-	all, step := tasks(), stepOf(e)
+	all, step := knownTasks(), stepOf(e)
 	i := slices.IndexFunc(all, func(t task) bool { return t.step == step })
 	if i < 0 {
 		w.add(e, "there is no money task %q, so the payment waits here: see docs/reference/money-tasks.md", step)
@@ -140,13 +145,13 @@ func (w *warnings) checkRequest(e *bpmn.Element, t task) {
 
 // checkElements checks each element of a payment's flow in its context.
 func (w *warnings) checkElements(m *model) {
-	forbidden := payment.Rules().Steps.Forbidden
+	forbidden, uncaught := payment.Rules().Steps.Forbidden, m.uncaught()
 	for _, e := range m.elements {
 		step := stepOf(e)
 		if slices.Contains(forbidden, string(step)) {
 			w.add(e, "%s would move money outside the legs, so it raises an incident in a flow with money tasks: use a money task", step)
 		}
-		if isMoneyTask(e) && step != contract.StepSettle && !m.catches(e, map[*bpmn.Element]bool{}) {
+		if isMoneyTask(e) && step != contract.StepSettle && uncaught[e] {
 			w.add(e, "a rejection of %s can become an incident: catch it with an error event that has no code", step)
 		}
 	}
@@ -179,12 +184,14 @@ func (w *warnings) checkOrder(m *model) {
 // checkIDs finds a fee or a split that gets the same default id as one before it.
 func (w *warnings) checkIDs(m *model) {
 	for _, step := range []contract.Step{contract.StepFee, contract.StepSplit} {
-		unnamed := slices.DeleteFunc(m.with(step), mayGiveID)
-		for _, first := range unnamed {
-			s := m.newSearch(nil)
+		s := m.newSearch(nil)
+		for _, first := range slices.DeleteFunc(m.with(step), mayGiveID) {
+			before := len(s.order)
 			s.leave(first)
-			if i := slices.IndexFunc(unnamed, func(e *bpmn.Element) bool { return e != first && s.entered[e] }); i >= 0 {
-				w.add(unnamed[i], "its leg has the same id as that of %s, so it is rejected: give each its own request.id", first.ID)
+			for _, e := range s.order[before:] {
+				if e != first && stepOf(e) == step && !mayGiveID(e) {
+					w.add(e, "its leg has the same id as that of %s, so it is rejected: give each its own request.id", first.ID)
+				}
 			}
 		}
 	}

@@ -15,7 +15,61 @@ type Finder func(id string) *bpmn.Process
 // In reports whether a process has money tasks, itself or in a process that it calls by a static id. The engine starts a payment with
 // legs by the same rule.
 func In(p *bpmn.Process, find Finder) bool {
-	return slices.ContainsFunc(newModel(p, find).elements, isMoneyTask)
+	return Having([]*bpmn.Process{p}, find, isMoneyTask)[p]
+}
+
+// InEach is [In] for the processes of one deployment.
+func InEach(processes []*bpmn.Process) map[*bpmn.Process]bool {
+	return Having(processes, FinderOf(processes), isMoneyTask)
+}
+
+// Having reports which processes have a wanted element, themselves or in a process that they call by a static id.
+func Having(processes []*bpmn.Process, find Finder, wanted func(*bpmn.Element) bool) map[*bpmn.Process]bool {
+	var open []*bpmn.Process
+	callers := map[*bpmn.Process][]*bpmn.Process{}
+	for _, p := range withCallees(processes, find) {
+		if slices.ContainsFunc(p.Elements, wanted) {
+			open = append(open, p)
+		}
+		for _, e := range p.Elements {
+			if callee := find.callee(e); callee != nil {
+				callers[callee] = append(callers[callee], p)
+			}
+		}
+	}
+	having := map[*bpmn.Process]bool{}
+	for ; len(open) > 0; open = open[1:] {
+		if p := open[0]; !having[p] {
+			having[p], open = true, append(open, callers[p]...)
+		}
+	}
+	return having
+}
+
+// withCallees returns some processes and the known ones that they call, directly or not.
+func withCallees(processes []*bpmn.Process, find Finder) (all []*bpmn.Process) {
+	seen := map[*bpmn.Process]bool{}
+	for open := slices.Clone(processes); len(open) > 0; open = open[1:] {
+		p := open[0]
+		if seen[p] {
+			continue
+		}
+		seen[p], all = true, append(all, p)
+		for _, e := range p.Elements {
+			if callee := find.callee(e); callee != nil {
+				open = append(open, callee)
+			}
+		}
+	}
+	return all
+}
+
+// callee returns the process that an element calls by a static id; nil if there is none, or if it is not known.
+func (find Finder) callee(e *bpmn.Element) *bpmn.Process {
+	if id := calledID(e); id != "" {
+		return find(id)
+	}
+	return nil
 }
 
 // IsResultHeader reports whether a task header makes a worker replace the task's result. On a money task that drops the report.
@@ -59,22 +113,12 @@ func newModel(p *bpmn.Process, find Finder) *model {
 		root: p.Root(), children: map[*bpmn.Element][]*bpmn.Element{},
 		called: map[*bpmn.Element]*bpmn.Element{}, callers: map[*bpmn.Element][]*bpmn.Element{},
 	}
-	processes := []*bpmn.Process{p}
-	for i := 0; i < len(processes); i++ {
-		for _, e := range processes[i].Elements {
+	for _, part := range withCallees([]*bpmn.Process{p}, find) {
+		for _, e := range part.Elements {
 			m.elements = append(m.elements, e)
 			m.children[e.Parent] = append(m.children[e.Parent], e)
-			id := calledID(e)
-			if id == "" {
-				continue
-			}
-			callee := find(id)
-			if callee == nil {
-				continue
-			}
-			m.called[e], m.callers[callee.Root()] = callee.Root(), append(m.callers[callee.Root()], e)
-			if !slices.Contains(processes, callee) {
-				processes = append(processes, callee)
+			if callee := find.callee(e); callee != nil {
+				m.called[e], m.callers[callee.Root()] = callee.Root(), append(m.callers[callee.Root()], e)
 			}
 		}
 	}
@@ -86,24 +130,26 @@ func (m *model) with(steps ...contract.Step) []*bpmn.Element {
 	return slices.DeleteFunc(slices.Clone(m.elements), func(e *bpmn.Element) bool { return !slices.Contains(steps, stepOf(e)) })
 }
 
-// catches reports whether an error event catches every error that an element throws.
-func (m *model) catches(e *bpmn.Element, visited map[*bpmn.Element]bool) bool {
-	if visited[e] { // a recursive call is as safe as the first one
-		return true
-	}
-	visited[e] = true
-	if slices.ContainsFunc(e.Boundary, catchesAll) {
-		return true
-	}
-	if e.Parent == nil {
-		uncaught := slices.ContainsFunc(m.callers[e], func(caller *bpmn.Element) bool { return !m.catches(caller, visited) })
-		return e != m.root && !uncaught
-	}
+// uncaught returns the elements that can throw an error which no error event catches.
+func (m *model) uncaught() map[*bpmn.Element]bool {
 	handles := func(sub *bpmn.Element) bool { return slices.ContainsFunc(sub.Starts, catchesAll) }
-	if e.Type != bpmn.EventSubProcess && slices.ContainsFunc(e.Parent.EventSubProcesses, handles) {
-		return true
+	found := map[*bpmn.Element]bool{}
+	for open := []*bpmn.Element{m.root}; len(open) > 0; open = open[1:] {
+		e := open[0]
+		if found[e] || slices.ContainsFunc(e.Boundary, catchesAll) {
+			continue
+		}
+		found[e] = true
+		if callee := m.called[e]; callee != nil {
+			open = append(open, callee)
+		}
+		if slices.ContainsFunc(e.EventSubProcesses, handles) { // they do not catch each other's errors
+			open = append(open, e.EventSubProcesses...)
+		} else {
+			open = append(open, m.children[e]...)
+		}
 	}
-	return m.catches(e.Parent, visited)
+	return found
 }
 
 func catchesAll(event *bpmn.Element) bool {

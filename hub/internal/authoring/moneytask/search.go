@@ -13,10 +13,14 @@ type search struct {
 	// barriers are the steps that a path may enter but not complete. A call of an unknown process is one too, because it may run them.
 	barriers      []contract.Step
 	entered, left map[*bpmn.Element]bool
+	order         []*bpmn.Element       // in which they were entered
+	arrived       map[*bpmn.Element]int // the number of an element's incoming flows that were taken
 }
 
 func (m *model) newSearch(barriers []contract.Step) *search {
-	return &search{model: m, barriers: barriers, entered: map[*bpmn.Element]bool{}, left: map[*bpmn.Element]bool{}}
+	return &search{
+		model: m, barriers: barriers, entered: map[*bpmn.Element]bool{}, left: map[*bpmn.Element]bool{}, arrived: map[*bpmn.Element]int{},
+	}
 }
 
 // without returns the elements that can be reached without completing any of the steps.
@@ -39,7 +43,7 @@ func (s *search) enter(e *bpmn.Element) {
 	if s.entered[e] {
 		return
 	}
-	s.entered[e] = true
+	s.entered[e], s.order = true, append(s.order, e)
 	for _, boundary := range e.Boundary {
 		if boundary.Event != bpmn.EventCompensation {
 			s.enter(boundary)
@@ -87,6 +91,7 @@ func (s *search) leave(e *bpmn.Element) {
 		s.leave(e.Parent)
 	}
 	for _, flow := range e.Outgoing {
+		s.arrived[flow.Target]++
 		if !s.awaitsBarrier(flow.Target) {
 			s.enter(flow.Target)
 		}
@@ -95,6 +100,5 @@ func (s *search) leave(e *bpmn.Element) {
 
 // awaitsBarrier reports whether an element is a parallel join with a branch that has not arrived without passing a barrier.
 func (s *search) awaitsBarrier(e *bpmn.Element) bool {
-	missing := func(flow *bpmn.SequenceFlow) bool { return !s.left[flow.Source] }
-	return s.barriers != nil && e.Type == bpmn.ParallelGateway && slices.ContainsFunc(e.Incoming, missing)
+	return s.barriers != nil && e.Type == bpmn.ParallelGateway && s.arrived[e] < len(e.Incoming)
 }

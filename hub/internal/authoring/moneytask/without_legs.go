@@ -3,6 +3,7 @@ package moneytask
 import (
 	"bytes"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -35,7 +36,7 @@ func WithoutLegs(files []sdk.Resource) [][]string {
 	for i, file := range files {
 		for _, p := range inFile[i] {
 			flow, isBuiltIn := flows.Find(p.ID)
-			if withLegs[p.Root()] || isBuiltIn && bytes.Equal(flow.BPMN(), file.Content) {
+			if withLegs[p] || isBuiltIn && bytes.Equal(flow.BPMN(), file.Content) {
 				continue
 			}
 			if hints := replacementsIn(p); len(hints) > 0 {
@@ -47,18 +48,12 @@ func WithoutLegs(files []sdk.Resource) [][]string {
 	return found
 }
 
-// partsOfFlowsWithLegs returns the root elements of the processes with money tasks, and of those that they call.
-func partsOfFlowsWithLegs(processes []*bpmn.Process) map[*bpmn.Element]bool {
-	find, parts := FinderOf(processes), map[*bpmn.Element]bool{}
-	for _, p := range processes {
-		m := newModel(p, find)
-		if !slices.ContainsFunc(m.elements, isMoneyTask) {
-			continue
-		}
-		parts[m.root] = true
-		for callee := range m.callers {
-			parts[callee] = true
-		}
+// partsOfFlowsWithLegs returns the processes with money tasks, and those that they call.
+func partsOfFlowsWithLegs(processes []*bpmn.Process) map[*bpmn.Process]bool {
+	find := FinderOf(processes)
+	parts := Having(processes, find, isMoneyTask)
+	for _, p := range withCallees(slices.Collect(maps.Keys(parts)), find) {
+		parts[p] = true
 	}
 	return parts
 }
