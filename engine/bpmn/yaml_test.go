@@ -1,7 +1,6 @@
 package bpmn_test
 
 import (
-	"encoding/xml"
 	"errors"
 	"fmt"
 	"os"
@@ -160,7 +159,6 @@ func TestAConvertedWorkflowIsTheSameProcess(t *testing.T) {
 		t.Error(diff)
 	}
 	sameGraph(t, []byte(branching), model)
-	checkDiagram(t, model)
 }
 
 func sameGraph(t testing.TB, workflow, model []byte) {
@@ -175,65 +173,6 @@ func sameGraph(t testing.TB, workflow, model []byte) {
 	}
 	if diff := cmp.Diff(describe(direct.Processes[0]), describe(converted.Processes[0])); diff != "" {
 		t.Error(diff)
-	}
-}
-
-// checkDiagram checks that everything is drawn, nothing over something else,
-// and that edges begin and end at the border of what they connect.
-func checkDiagram(t testing.TB, model []byte) {
-	t.Helper()
-	type bounds struct {
-		X, Y, Width, Height int `xml:",attr"`
-	}
-	type attrBounds struct {
-		X      int `xml:"x,attr"`
-		Y      int `xml:"y,attr"`
-		Width  int `xml:"width,attr"`
-		Height int `xml:"height,attr"`
-	}
-	var doc struct {
-		Shapes []struct {
-			Of     string     `xml:"bpmnElement,attr"`
-			Bounds attrBounds `xml:"Bounds"`
-		} `xml:"BPMNDiagram>BPMNPlane>BPMNShape"`
-		Edges []struct {
-			Of     string       `xml:"bpmnElement,attr"`
-			Points []attrBounds `xml:"waypoint"`
-		} `xml:"BPMNDiagram>BPMNPlane>BPMNEdge"`
-	}
-	if err := xml.Unmarshal(model, &doc); err != nil {
-		t.Fatal(err)
-	}
-	r, err := bpmn.Read("w.bpmn", model)
-	if err != nil {
-		t.Fatal(err)
-	}
-	p := r.Processes[0]
-	if len(doc.Shapes) != len(p.Elements)-1 || len(doc.Edges) != len(p.Flows) {
-		t.Fatalf("%d shapes for %d elements, %d edges for %d flows", len(doc.Shapes), len(p.Elements)-1, len(doc.Edges), len(p.Flows))
-	}
-	at := map[string]bounds{}
-	for i, s := range doc.Shapes {
-		if p.Element(s.Of) == nil {
-			t.Errorf("shape %s draws nothing", s.Of)
-		}
-		b := bounds(s.Bounds)
-		for _, other := range doc.Shapes[:i] {
-			o := bounds(other.Bounds)
-			if b.X < o.X+o.Width && o.X < b.X+b.Width && b.Y < o.Y+o.Height && o.Y < b.Y+b.Height {
-				t.Errorf("%s lies on %s", s.Of, other.Of)
-			}
-		}
-		at[s.Of] = b
-	}
-	touches := func(b bounds, p attrBounds) bool {
-		return p.X >= b.X && p.X <= b.X+b.Width && p.Y >= b.Y && p.Y <= b.Y+b.Height
-	}
-	for _, e := range doc.Edges {
-		f := p.Flow(e.Of)
-		if len(e.Points) < 2 || !touches(at[f.Source.ID], e.Points[0]) || !touches(at[f.Target.ID], e.Points[len(e.Points)-1]) {
-			t.Errorf("edge %s does not lead from %s to %s: %v", e.Of, f.Source.ID, f.Target.ID, e.Points)
-		}
 	}
 }
 
@@ -261,7 +200,6 @@ func TestEveryWorkflowConverts(t *testing.T) {
 			r.Fatalf("%v\n%s", err, b.String())
 		}
 		sameGraph(t, []byte(b.String()), model)
-		checkDiagram(t, model)
 		if t.Failed() {
 			r.Fatal(b.String())
 		}

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { test } from 'node:test';
-import { open } from './browser.mjs';
+import { fits, open } from './browser.mjs';
 import { approve, call, eventually, paid, payhub } from './hub.mjs';
 
 const local = name => new URL(name, import.meta.url).pathname;
@@ -24,6 +24,21 @@ function measure() {
     return signs.some(b => Math.min(a.right, b.right) - Math.max(a.left, b.left) > 2 && Math.min(a.bottom, b.bottom) - Math.max(a.top, b.top) > 2);
   });
   return { zoom: document.querySelector('.viewport').getCTM().a, covered: covered.map(e => e.closest('.djs-shape').dataset.elementId) };
+}
+
+/** Those of some elements that are not visible, or else the activities that a sequence flow runs through. */
+function misdrawn(ids) {
+  const visual = id => document.querySelector(`[data-element-id="${id}"] > .djs-visual`);
+  const hidden = ids.filter(id => !visual(id)?.checkVisibility());
+  if (hidden.length) return hidden;
+  const points = ids.flatMap(id => {
+    const path = visual(id).parentElement.matches('.djs-connection') && visual(id).querySelector(':scope > path');
+    return path ? Array.from({ length: 50 }, (_, i) => path.getPointAtLength(path.getTotalLength() * i / 50).matrixTransform(path.getScreenCTM())) : [];
+  });
+  return ids.filter(id => {
+    const box = visual(id).querySelector(':scope > rect')?.getBoundingClientRect();
+    return box && points.some(p => p.x > box.left + 4 && p.x < box.right - 4 && p.y > box.top + 16 && p.y < box.bottom - 16);
+  });
 }
 
 export function models() {
@@ -49,6 +64,26 @@ export function models() {
     for (let poll = 0; poll < 2; poll++) await s.page.waitForResponse(/\/history/);
     await s.page.locator('.bjs-breadcrumbs').getByText('Payout to several recipients').click();
     await s.page.locator('.here[data-element-id="notify"]').waitFor();
+    await s.done();
+  });
+
+  test('a model without coordinates is laid out, and can be saved with its layout', async () => {
+    await payhub('deploy', local('undrawn.bpmn'));
+    const { processInstanceKey } = await call('POST', '/v2/process-instances', { processDefinitionId: 'undrawn', variables: { total: 150 } });
+    await eventually('the task is reached', async () => (await call('GET', `/api/v1/instances/${processInstanceKey}/history`)).items.some(e => e.elementId === 'score'));
+    const s = await open(`/instances/${processInstanceKey}`);
+    await s.page.locator('.here[data-element-id="checks"]').waitFor();
+    await s.page.getByRole('button', { name: 'Fit' }).click();
+    const outer = 'ordered to_hold hold to_large large to_checks small checks failed to_rejected rejected to_pay pay to_paid paid late to_remind remind';
+    assert.deepEqual(await s.page.evaluate(misdrawn, outer.split(' ')), []);
+    await fits(s.page, 'layout');
+    await s.page.locator('.bjs-drilldown').click();
+    await s.page.locator('.here[data-element-id="score"]').waitFor();
+    assert.deepEqual(await s.page.evaluate(misdrawn, ['begun', 'to_score', 'score', 'to_review', 'review']), []);
+
+    const [download] = await Promise.all([s.page.waitForEvent('download'), s.page.getByRole('link', { name: 'Save with this layout' }).click()]);
+    const saved = await readFile(await download.path(), 'utf8');
+    for (const kept of [/bpmnElement="score"/, /taskDefinition type="test.score"/, /<process id="first"/]) assert.match(saved, kept);
     await s.done();
   });
 

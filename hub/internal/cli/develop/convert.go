@@ -14,7 +14,7 @@ import (
 func ConvertCommand(a *kit.App) *cobra.Command {
 	var to string
 	c := &cobra.Command{
-		Use: "convert FILE.yaml", Short: "write a YAML workflow as BPMN with a diagram", Args: kit.Arguments(1, 1, "one file"),
+		Use: "convert FILE.yaml", Short: "write a YAML workflow as BPMN, which the console can lay out", Args: kit.Arguments(1, 1, "one file"),
 		Example: "  payhub convert flow.yaml > flow.bpmn\n  payhub convert flow.yaml --to flow.bpmn",
 		RunE: func(_ *cobra.Command, args []string) error {
 			source, err := os.ReadFile(args[0])

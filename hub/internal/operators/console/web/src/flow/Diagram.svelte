@@ -6,8 +6,10 @@
   import { t } from '../texts/index.svelte';
   import type { Drawing, Model, Sign } from './viewer';
 
-  let { definition, marks, signs, label, ready, picked, reveal, tool }: {
+  let { definition, process, marks, signs, label, ready, picked, reveal, tool }: {
     definition: string;
+    /** The id of the process, because a file may have several. */
+    process: string;
     marks: [string, string][];
     signs: Sign[];
     label: string;
@@ -23,6 +25,8 @@
   let drawn = $state('');
   let problem = $state.raw<Problem>();
   let turn = $state(0);
+  /** The address of the model with its automatic layout, if it has one. */
+  let saved = $state('');
   // The property is renewed with each poll. Drawing the model again would reset the user's zoom, position and open sub-process.
   const wanted = $derived(definition);
 
@@ -41,16 +45,19 @@
     const d = drawing, key = wanted;
     void turn;
     if (!d) return;
-    let stale = false;
+    let stale = false, address = '';
     problem = undefined;
     fetchModel(key).then(async xml => {
+      const { layOut } = await import('./viewer');
+      const laidOut = await layOut(xml, process);
       if (stale) return;
-      const model = await d.show(xml);
+      const model = await d.show(laidOut ?? xml);
       if (stale) return;
+      if (laidOut) saved = address = URL.createObjectURL(new Blob([laidOut], { type: 'application/octet-stream' }));
       drawn = key;
       ready?.(model);
     }).catch(thrown => { if (!stale) problem = problemOf(thrown); });
-    return () => { stale = true; };
+    return () => { stale = true; saved = ''; URL.revokeObjectURL(address); };
   });
   $effect(() => { if (drawing && drawn === definition) drawing.mark(marks); });
   $effect(() => { if (drawing && drawn === definition) drawing.sign(signs); });
@@ -65,6 +72,7 @@
     <button type="button" onclick={() => drawing?.zoom(0.8)} aria-label={t('diagram.smaller')} title={t('diagram.smaller')}>−</button>
     <button type="button" onclick={() => drawing?.fit()} title={t('diagram.fit')}>{t('diagram.fit.short')}</button>
     {@render tool?.()}
+    {#if saved}<a class="button" href={saved} download="{process}.bpmn">{t('diagram.save')}</a>{/if}
     <span class="soft small">{t('diagram.pan')}</span>
   </div>
 </div>
@@ -73,9 +81,9 @@
   .diagram { position: relative; height: 100%; min-height: 18rem; }
   .drawing { position: absolute; inset: 0; overflow: hidden; }
   p { position: absolute; inset: 0; display: grid; place-items: center; }
-  .tools { position: absolute; left: .75rem; bottom: .75rem; display: flex; gap: .25rem; }
+  .tools { position: absolute; left: .75rem; bottom: .75rem; display: flex; flex-wrap: wrap; gap: .25rem; }
   .tools span { align-self: center; padding: 0 .4rem; border-radius: 4px; background: var(--card); }
-  .tools :global(button) { min-height: 1.75rem; min-width: 1.75rem; padding: 0 .5rem; font-size: var(--s); }
+  .tools :global(:is(button, a)) { min-height: 1.75rem; min-width: 1.75rem; padding: 0 .5rem; font-size: var(--s); }
 
   /* bpmn-js sets colours at each shape; what stands for a meaning overrides them here. */
   .drawing :global(.went .djs-visual > :is(rect, circle, polygon, path):first-child) { stroke: var(--good) !important; }

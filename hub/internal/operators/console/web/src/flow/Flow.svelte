@@ -120,7 +120,7 @@
     {/if}
     <div class="flow" class:known>
       <div class="picture">
-        <Diagram definition={detail.processDefinitionKey} {marks} {signs} label={t('flow.label', { process: words(detail.processDefinitionId), places: [...standing.active.keys()].map(name).join(', ') || t('flow.over') })} ready={m => { model = m; }} reveal={near} {picked}>
+        <Diagram definition={detail.processDefinitionKey} process={detail.processDefinitionId} {marks} {signs} label={t('flow.label', { process: words(detail.processDefinitionId), places: [...standing.active.keys()].map(name).join(', ') || t('flow.over') })} ready={m => { model = m; }} reveal={near} {picked}>
           {#snippet tool()}{#if move && detail.state === 'ACTIVE' && chosen === undefined && there.length}<button type="button" aria-pressed={moving} onclick={() => (moving ? stopMoving() : (moving = true))}>{t('flow.move')}</button>{/if}{/snippet}
         </Diagram>
       </div>

@@ -4,6 +4,8 @@ import NavigatedViewer from 'bpmn-js/lib/NavigatedViewer';
 import type { Line } from './path';
 import { type Box, placeSign } from './signs';
 
+export { layOut } from './layout';
+
 /** A small sign at an element. */
 export interface Sign { element: string; text: string; title: string; tone: string; side: 'start' | 'end' }
 

@@ -46,7 +46,7 @@
           <a class="button" href={payhub.modelAddress(id)} download="{d.processDefinitionId}.bpmn">{t('process.download')}</a>
         </div>
       </header>
-      <section class="card picture"><Diagram definition={id} {marks} {signs} label={t('process.label', { name: d.name || d.processDefinitionId })} ready={m => { model = m; }} reveal={busiest} /></section>
+      <section class="card picture"><Diagram definition={id} process={d.processDefinitionId} {marks} {signs} label={t('process.label', { name: d.name || d.processDefinitionId })} ready={m => { model = m; }} reveal={busiest} /></section>
       <p class="soft small">{t('process.legend')}</p>
       <Versions flow={d.processDefinitionId} />
       <section class="card"><header><h2>{t('process.running')}</h2></header>

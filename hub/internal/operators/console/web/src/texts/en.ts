@@ -332,6 +332,7 @@ export const en = {
   'diagram.smaller': 'Zoom out',
   'diagram.fit': 'Show the whole diagram',
   'diagram.fit.short': 'Fit',
+  'diagram.save': 'Save with this layout',
   'diagram.pan': 'Drag to pan',
   'timeline': 'History',
   'timeline.now': 'active',

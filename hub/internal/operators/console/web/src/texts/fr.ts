@@ -333,6 +333,7 @@ export const fr: Texts = {
   'diagram.smaller': 'Zoom arrière',
   'diagram.fit': 'Afficher tout le diagramme',
   'diagram.fit.short': 'Ajuster',
+  'diagram.save': 'Enregistrer avec cette disposition',
   'diagram.pan': 'Faites glisser pour naviguer',
   'timeline': 'Historique',
   'timeline.now': 'en cours',
