@@ -30,30 +30,50 @@ func bindingOf(n *node) Binding {
 	return BindingLatest
 }
 
-// reference is a process, decision or form that an element uses.
-type reference struct {
-	kind, extension string
-	id              *feel.Expression
-	binding         Binding
+// The kinds of a [Dependency].
+const (
+	KindProcess  = "process"
+	KindDecision = "decision"
+	KindForm     = "form"
+	KindResource = "resource"
+)
+
+// Dependency is a process, decision, form or linked resource that an element uses.
+type Dependency struct {
+	Kind string
+	// ID is empty if an expression gives it.
+	ID         string
+	Binding    Binding
+	VersionTag string
 }
 
-// reference is zero for an element that uses none.
-func (e *Element) reference() reference {
+// Dependencies lists what an element uses.
+func (e *Element) Dependencies() (all []Dependency) {
+	add := func(kind string, id *feel.Expression, binding Binding, tag string) {
+		d := Dependency{Kind: kind, Binding: binding, VersionTag: tag}
+		if id.IsStatic() {
+			d.ID = id.Text()
+		}
+		all = append(all, d)
+	}
 	switch {
 	case e.Called != nil:
-		return reference{"process", "calledElement", e.Called.ProcessID, e.Called.Binding}
+		add(KindProcess, e.Called.ProcessID, e.Called.Binding, e.Called.VersionTag)
 	case e.Decision != nil:
-		return reference{"decision", "calledDecision", e.Decision.ID, e.Decision.Binding}
+		add(KindDecision, e.Decision.ID, e.Decision.Binding, e.Decision.VersionTag)
 	case e.Form != nil:
-		return reference{"form", "formDefinition", e.Form.ID, e.Form.Binding}
+		add(KindForm, e.Form.ID, e.Form.Binding, e.Form.VersionTag)
+	case e.Task != nil:
+		for _, link := range e.Task.Links {
+			all = append(all, Dependency{KindResource, link.ID, link.Binding, link.VersionTag})
+		}
 	}
-	return reference{}
+	return all
 }
 
 // BoundToDeployment reports whether the element uses a process, decision, form or linked resource of its own deployment.
 func (e *Element) BoundToDeployment() bool {
-	return e.reference().binding == BindingDeployment ||
-		e.Task != nil && slices.ContainsFunc(e.Task.Links, func(l LinkedResource) bool { return l.Binding == BindingDeployment })
+	return slices.ContainsFunc(e.Dependencies(), func(d Dependency) bool { return d.Binding == BindingDeployment })
 }
 
 // DeployedIDs are the ids in a deployment.
@@ -66,18 +86,19 @@ type DeployedIDs struct {
 // Missing checks that every reference with the binding "deployment" finds its id; nil if so. Ids that are expressions are left to
 // the running instance.
 func (d DeployedIDs) Missing(r *Resource) error {
-	deployed := map[string][]string{"process": d.Processes, "decision": d.Decisions, "form": d.Forms}
+	deployed := map[string][]string{KindProcess: d.Processes, KindDecision: d.Decisions, KindForm: d.Forms}
+	extensions := map[string]string{KindProcess: "calledElement", KindDecision: "calledDecision", KindForm: "formDefinition"}
 	var findings []Finding
 	for _, p := range r.Processes {
 		for _, e := range p.Elements {
-			ref := e.reference()
-			if ref.binding != BindingDeployment || !ref.id.IsStatic() || e.Called != nil && d.AnyProcess {
-				continue
-			}
-			if id := ref.id.Text(); !slices.Contains(deployed[ref.kind], id) {
+			for _, used := range e.Dependencies() {
+				unchecked := used.ID == "" || used.Kind == KindResource || used.Kind == KindProcess && d.AnyProcess
+				if used.Binding != BindingDeployment || unchecked || slices.Contains(deployed[used.Kind], used.ID) {
+					continue
+				}
 				findings = append(findings, Finding{
-					Element: e.ID + " > extensionElements > " + ref.extension,
-					Text:    "Expected to find " + ref.kind + " with id '" + id + "' in current deployment, but not found.",
+					Element: e.ID + " > extensionElements > " + extensions[used.Kind],
+					Text:    "Expected to find " + used.Kind + " with id '" + used.ID + "' in current deployment, but not found.",
 				})
 			}
 		}

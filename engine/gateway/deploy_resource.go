@@ -22,11 +22,6 @@ func (s *Server) DeployResource(ctx context.Context, request *gatewaypb.DeployRe
 	}
 	resources := make([]record.DeploymentResource, 0, len(request.GetResources()))
 	for _, resource := range request.GetResources() {
-		if check := s.config.CheckResource; check != nil {
-			if err := check(resource.GetName(), resource.GetContent()); err != nil {
-				return nil, status.Error(codes.InvalidArgument, err.Error())
-			}
-		}
 		resources = append(resources, record.DeploymentResource{ResourceName: resource.GetName(), Resource: resource.GetContent()})
 	}
 	key, deployment, err := s.deploy(ctx, resources)
@@ -71,6 +66,11 @@ const definitionsKnown = 2 * time.Second
 // partition knows them, so that an instance can be created at once wherever it goes; a partition
 // that is away learns of them when it comes back.
 func (s *Server) deploy(ctx context.Context, resources []record.DeploymentResource) (int64, *record.Deployment, error) {
+	if check := s.config.CheckDeployment; check != nil {
+		if err := check(ctx, resources); err != nil {
+			return 0, nil, status.Error(codes.InvalidArgument, err.Error())
+		}
+	}
 	command := &record.Deployment{Resources: resources, DeploymentKey: -1, TenantID: record.DefaultTenant}
 	answer, err := s.submit(ctx, deploymentPartition, record.NewCommand(-1, record.DeploymentCreate, command))
 	if err != nil {

@@ -16,6 +16,7 @@ import (
 
 	"github.com/payhub/payhub/engine/enginepb"
 	"github.com/payhub/payhub/engine/gatewaypb"
+	"github.com/payhub/payhub/engine/record"
 	"google.golang.org/grpc"
 	_ "google.golang.org/grpc/encoding/gzip" // @camunda8/sdk compresses every request; without it all its calls are UNIMPLEMENTED
 	"google.golang.org/grpc/health"
@@ -48,8 +49,8 @@ type Config struct {
 	StreamCredits int
 	// Options are added to the gRPC server's: credentials, interceptors.
 	Options []grpc.ServerOption
-	// CheckResource may reject a resource, and with it the deployment. It may be nil.
-	CheckResource func(name string, content []byte) error
+	// CheckDeployment may reject a deployment. It may be nil.
+	CheckDeployment func(ctx context.Context, resources []record.DeploymentResource) error
 	// CheckWorker may withhold the jobs of a type for now. The worker gets its error as UNAVAILABLE, and tries again. It may be nil.
 	CheckWorker func(ctx context.Context, jobType string) error
 	// BeforeRestoreLookup may delay or fail a lookup in record.RestoreAPI. The caller gets its error as UNAVAILABLE. It may be nil.

@@ -145,6 +145,7 @@ var HTTPRules = map[string]Rule{
 	"GET /api/v1/definitions":                                  byTenant(Read),
 	"GET /api/v1/definitions/{key}":                            byTenant(Read),
 	"GET /api/v1/definitions/{key}/xml":                        byTenant(Read),
+	"GET /api/v1/definitions/{key}/rollback":                   byTenant(Read),
 	"GET /api/v1/jobs":                                         byTenant(Read),
 	"GET /api/v1/job-types":                                    byTenant(Read),
 	"GET /api/v1/incidents":                                    byTenant(Read),

@@ -135,12 +135,13 @@ func TestOtherDecisionsKeepTheRulesOfFEEL(t *testing.T) {
 }
 
 func TestAHookCannotReadAnUnknownField(t *testing.T) {
-	hook := func(id, field string) string {
+	sets := func(variable, id, field string) string {
 		return writeModel(t, id+".bpmn", `<definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL" targetNamespace="t"
 xmlns:z="http://camunda.org/schema/zeebe/1.0"><process id="`+id+`" isExecutable="true"><startEvent id="s"><extensionElements><z:ioMapping>
-<z:output source='=payment.`+field+` != "blue-1"' target="allowed"/>
+<z:output source='=payment.`+field+` != "blue-1"' target="`+variable+`"/>
 </z:ioMapping></extensionElements></startEvent></process></definitions>`)
 	}
+	hook := func(id, field string) string { return sets("allowed", id, field) }
 	const tenants = "hub: {tenants: [{id: greenbank, hooks: {payer: {screening: {process: %s}}}}, bluebank]}"
 	const cause = "payment.payeeAcount is always null"
 	hubtest.Test(t, func(t *testing.T) {
@@ -153,8 +154,11 @@ xmlns:z="http://camunda.org/schema/zeebe/1.0"><process id="`+id+`" isExecutable=
 		if code, _, errs := tryDeploy(h, hook("unbound", "payeeAcount")); code == 0 || !strings.Contains(errs, cause) {
 			t.Errorf("the deployment of an unbound hook ended with %d: %s", code, errs)
 		}
-		if err := deployAtEngine(h, hook("unbound", "payeeAcount")); err != nil {
-			t.Errorf("the engine's own call rejects an unbound hook: %v", err)
+		if err := deployAtEngine(h, hook("unbound", "payeeAcount")); err == nil || !strings.Contains(err.Error(), cause) {
+			t.Errorf("Zeebe's call with an unbound hook: %v", err)
+		}
+		if err := deployAtEngine(h, sets("listed", "unbound", "payeeAcount")); err != nil {
+			t.Errorf("a process that only a binding would make a hook is rejected: %v", err)
 		}
 		testkit.Eventually(t, "the store lists the hook", func() bool {
 			code, _, _ := h.Command("flow", "versions", "unbound")

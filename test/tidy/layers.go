@@ -151,7 +151,7 @@ var layers = []layer{
 	{"exporter", []string{"engine/export", "engine/record", "flows/contract", "internal/payment"}},
 	{"hub", slices.Concat(belowHub, []string{"exporter/audit"})},
 	hubFolder("config", "engine", "exporter", "internal/auth", "internal/upgrade"),
-	hubFolder("records", "engine/bpmn", "engine/feel", "internal/auth"),
+	hubFolder("records", "engine/bpmn", "engine/dmn", "engine/feel", "internal/auth"),
 	hubFolder("rules", "engine/feel"),
 	hubFolder("execution"),
 	hubFolder("orders", "internal/auth"),

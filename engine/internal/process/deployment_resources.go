@@ -95,7 +95,7 @@ func (e *duplicateIDError) Error() string {
 }
 
 // numberResources gives the next version and a new key to each DMN resource, decision and form that is no duplicate, and then the
-// deployment its key. Until now they have those of their latest version.
+// deployment its key. Until now they have those of their latest version. The operations store finds a deployment by its consecutive keys.
 func numberResources(s *step.Step, d *record.Deployment) {
 	var deploymentKeys []*int64
 	renew := func(version *int32, key, deploymentKey *int64) {

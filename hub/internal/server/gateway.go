@@ -61,8 +61,8 @@ func startGateway(p process, router gateway.Router, store *ops.Store, clock *dev
 	options := slices.Concat([]grpc.ServerOption{grpc.NumStreamWorkers(streamWorkers)}, n.telemetry.GRPCOptions(), l.access.GRPCOptions())
 	workers, stores := &workerBarrier{node: n}, newStoreComparison(p)
 	server, err := gateway.New(gateway.Config{
-		Router: router, Version: gatewayVersion, Options: options, CheckResource: checkBoundModels(n), CheckWorker: workers.check,
-		BeforeRestoreLookup: stores.await,
+		Router: router, Version: gatewayVersion, Options: options, CheckDeployment: checkDeployment(n, deployed.New(store)),
+		CheckWorker: workers.check, BeforeRestoreLookup: stores.await,
 	})
 	if err != nil {
 		return nil, startFailure(err)

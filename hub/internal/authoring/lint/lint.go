@@ -32,7 +32,7 @@ type File struct {
 	Error     string   `json:"error,omitempty"`
 	// Warnings do not make the engine reject the file.
 	Warnings []string `json:"warnings"`
-	// Faults are the warnings that prove a rule wrong. The engine would accept the file, but `payhub deploy` does not.
+	// Faults are the warnings that prove a rule wrong. The engine would accept the file, but [CheckDeployment] does not.
 	Faults []string `json:"faults,omitempty"`
 
 	models []*bpmn.Process

@@ -44,7 +44,7 @@ func DeployCommand(a *kit.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if err := checkDeployment(c.Context(), a.Err, args, lintResources(c.Context(), resources, dfsp)); err != nil {
+			if err := checkDeployment(c.Context(), a.Err, args, sdkResources(resources)); err != nil {
 				return err
 			}
 			return a.WithGateway(c.Context(), "deploy", func(ctx context.Context, g kit.GatewayClient) error {

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"strings"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/internal/authoring/lint"
@@ -14,15 +13,9 @@ import (
 )
 
 // checkDeployment rejects the files that the engine would accept, although lint or a scenario beside them proves a rule wrong.
-func checkDeployment(ctx context.Context, warnings io.Writer, paths []string, files []lint.File) error {
-	var faults []string
-	for _, f := range files {
-		for _, fault := range f.Faults {
-			faults = append(faults, f.File+": "+fault)
-		}
-	}
-	if len(faults) > 0 {
-		return kit.Failed("deploy", "nothing was deployed: "+strings.Join(faults, "; "), "correct the model, and check it with payhub lint")
+func checkDeployment(ctx context.Context, warnings io.Writer, paths []string, files []sdk.Resource) error {
+	if err := lint.CheckDeployment(files, nil); err != nil { // the gateway checks that too, but only after an approval
+		return kit.Failed("deploy", err.Error(), "correct the model, and check it with payhub lint")
 	}
 	suites, err := flowtest.Beside(paths)
 	if err != nil {
@@ -37,14 +30,14 @@ func checkDeployment(ctx context.Context, warnings io.Writer, paths []string, fi
 }
 
 // runScenarios runs a folder or a scenario file. Its cases may need the models that the deployment takes from other folders.
-func runScenarios(ctx context.Context, warnings io.Writer, path string, files []lint.File) error {
+func runScenarios(ctx context.Context, warnings io.Writer, path string, files []sdk.Resource) error {
 	folder, err := flowtest.Read(path)
 	if err != nil {
 		return err
 	}
 	for _, f := range files {
-		if !slices.ContainsFunc(folder.Models, func(m sdk.Resource) bool { return m.Name == f.File }) {
-			folder.Models = append(folder.Models, sdk.Resource{Name: f.File, Content: f.Content})
+		if !slices.ContainsFunc(folder.Models, func(m sdk.Resource) bool { return m.Name == f.Name }) {
+			folder.Models = append(folder.Models, f)
 		}
 	}
 	report, err := folder.Run(ctx)

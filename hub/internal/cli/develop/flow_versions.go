@@ -13,7 +13,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/hub/internal/cli/kit"
 	models "github.com/payhub/payhub/hub/internal/records/deployed"
 	"github.com/payhub/payhub/internal/ops"
@@ -76,8 +75,9 @@ func flowRollbackCommand(a *kit.App) *cobra.Command {
 	var to string
 	c := &cobra.Command{
 		Use: "rollback ID", Short: "deploy an earlier version of a flow as its latest", Args: kit.Arguments(1, 1, "one flow id"),
-		Long: "rollback deploys the model of an earlier version again, so new instances run it. Running instances and pinned bindings keep\n" +
-			"their version. It needs the roles viewer and deployer, and an approval where a deployment does.",
+		Long: "rollback deploys an earlier version again, with all that it binds to its deployment, so new instances run it. It names\n" +
+			"each other dependency that has changed since. Running instances and pinned bindings keep their version. It needs the\n" +
+			"roles viewer and deployer, and an approval where a deployment does.",
 		Example: "  payhub flow rollback my-payment\n  payhub flow rollback my-payment --to 3",
 		RunE: func(c *cobra.Command, args []string) error {
 			versions, err := deployedVersions(c.Context(), a, what, args[0])
@@ -88,25 +88,33 @@ func flowRollbackCommand(a *kit.App) *cobra.Command {
 			if err != nil {
 				return kit.Failed(what, err.Error(), "see payhub flow versions "+args[0])
 			}
-			var model []byte
-			call := kit.HTTPCall{Method: http.MethodGet, Path: fmt.Sprintf("/api/v1/definitions/%d/xml", target.Key)}
-			if err := a.CallHTTP(c.Context(), what, call, &model); err != nil {
-				return err
-			}
-			if _, builtIn := flows.Find(args[0]); builtIn {
-				a.Warn("each hub deploys its built-in flows again when it starts; pin the tenants' bindings to keep this version")
-			}
-			if warning := models.GrantWarning(models.Resource{Name: target.ResourceName, Content: model}, args[0], versions); warning != "" {
-				a.Warn(warning)
-			}
-			fmt.Fprintf(a.Err, "deploying version %d of %s again\n", target.Version, target.ProcessID)
-			return a.WithGateway(c.Context(), what, func(ctx context.Context, g kit.GatewayClient) error {
-				return deployResources(ctx, a, g, []Resource{{target.ResourceName, model}}, "")
-			})
+			return rollBack(c.Context(), a, what, target)
 		},
 	}
 	c.Flags().StringVar(&to, "to", "", "version number or version tag; default: the version before the latest")
 	return c
+}
+
+// rollBack deploys what the hub plans for the rollback to a version.
+func rollBack(ctx context.Context, a *kit.App, what string, target ops.Definition) error {
+	var plan models.Rollback
+	call := kit.HTTPCall{Method: http.MethodGet, Path: fmt.Sprintf("/api/v1/definitions/%d/rollback", target.Key)}
+	if err := a.CallHTTP(ctx, what, call, &plan); err != nil {
+		return err
+	}
+	for _, v := range plan.Restores {
+		fmt.Fprintf(a.Err, "deploying version %d of the %s %s again\n", v.Version, v.Kind, v.ID)
+	}
+	for _, warning := range plan.Warnings {
+		a.Warn(warning)
+	}
+	var resources []Resource
+	for _, f := range plan.Files {
+		resources = append(resources, Resource{f.Name, []byte(f.Text)})
+	}
+	return a.WithGateway(ctx, what, func(ctx context.Context, g kit.GatewayClient) error {
+		return deployResources(ctx, a, g, resources, "")
+	})
 }
 
 // rollbackTarget chooses among versions that are listed newest first. A tag means the first version that has it, as in a binding.

@@ -56,7 +56,7 @@ func LintCommand(a *kit.App) *cobra.Command {
 	}
 	c.Flags().StringVar(&dfsp, "dfsp", "", "tenant that replaces the placeholder "+PlaceholderDFSP)
 	c.Flags().StringVar(&use, "as", "", "reject decisions that would fail as a hook, route or reference")
-	c.Flags().StringVar(&settings, "settings", "", "the hub's payhub.yaml, against which the names of grants and attributes are checked")
+	c.Flags().StringVar(&settings, "settings", "", "the hub's payhub.yaml, against which grants, attributes and pins are checked")
 	return c
 }
 
@@ -77,6 +77,7 @@ func printFindings(w io.Writer, f lint.File) {
 }
 
 // CheckSettings adds a warning for each grant and each attribute of an account that a model names, and that a settings file lacks.
+// It also warns of what escapes the pins in that file.
 func CheckSettings(files []lint.File, settings string) error {
 	loaded, err := flowtest.LoadSettings(settings)
 	if err != nil {
@@ -84,11 +85,13 @@ func CheckSettings(files []lint.File, settings string) error {
 	}
 	granted := map[string][]string{}
 	var tenants []lint.Tenant
+	var pinned []string
 	for _, t := range loaded.Hub.Tenants {
-		flows, _, err := t.BoundFlows()
+		flows, pins, err := t.BoundFlows()
 		if err != nil {
 			return kit.Failed("lint", "--settings: "+err.Error(), "")
 		}
+		pinned = slices.AppendSeq(pinned, maps.Keys(pins))
 		binds := slices.Collect(maps.Values(flows))
 		for _, role := range []config.RoleHooks{t.Hooks.Payer, t.Hooks.Payee} {
 			binds = append(binds, role.Screening.Process, role.Screening.Decision, role.Fees.Process, role.Fees.Decision)
@@ -102,6 +105,7 @@ func CheckSettings(files []lint.File, settings string) error {
 	}
 	lint.CheckGrants(files, granted)
 	lint.CheckAttributes(files, tenants)
+	lint.CheckPins(files, pinned)
 	return nil
 }
 
@@ -144,9 +148,12 @@ func LintFiles(ctx context.Context, paths []string, dfsp string) ([]lint.File, e
 }
 
 func lintResources(ctx context.Context, resources []Resource, dfsp string) []lint.File {
-	var files []sdk.Resource
+	return lint.All(ctx, sdkResources(resources), dfsp, time.Now())
+}
+
+func sdkResources(resources []Resource) (files []sdk.Resource) {
 	for _, r := range resources {
 		files = append(files, sdk.Resource{Name: r.Name, Content: r.Content})
 	}
-	return lint.All(ctx, files, dfsp, time.Now())
+	return files
 }

@@ -1,9 +1,11 @@
 package backoffice
 
 import (
+	"errors"
 	"io"
 	"net/http"
 
+	"github.com/payhub/payhub/hub/internal/records/deployed"
 	"github.com/payhub/payhub/internal/ops"
 )
 
@@ -76,6 +78,22 @@ func (a *instanceAPI) definitionXML(r *request) (any, error) {
 		_, err := io.WriteString(w, d.XML)
 		return err
 	}}, nil
+}
+
+// planRollback serves GET /api/v1/definitions/{key}/rollback.
+func (a *instanceAPI) planRollback(r *request) (any, error) {
+	if err := r.plain(); err != nil {
+		return nil, err
+	}
+	key, err := r.key("key", "a process definition")
+	if err != nil {
+		return nil, err
+	}
+	plan, err := deployed.New(a.store).Rollback(r.Context(), key)
+	if errors.Is(err, deployed.ErrIncomplete) {
+		return nil, refuse(http.StatusConflict, "deploy the earlier files with payhub deploy", "%v", err)
+	}
+	return plan, err
 }
 
 // document is an answer that is not JSON.

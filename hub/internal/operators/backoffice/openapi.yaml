@@ -351,6 +351,43 @@ paths:
             application/xml:
               schema: {type: string}
         default: {$ref: "#/components/responses/Problem"}
+  /api/v1/definitions/{key}/rollback:
+    get:
+      operationId: planRollback
+      tags: [lists]
+      summary: "The files to deploy for a rollback to this version; nothing is changed"
+      parameters:
+        - {name: key, in: path, required: true, schema: {type: string}}
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [files, restores, warnings]
+                properties:
+                  files:
+                    type: array
+                    description: "the process, and all that it binds to its deployment"
+                    items:
+                      type: object
+                      required: [name, text]
+                      properties:
+                        name: {type: string}
+                        text: {type: string}
+                  restores:
+                    type: array
+                    description: "the versions in those files"
+                    items:
+                      type: object
+                      required: [kind, id, version]
+                      properties:
+                        kind: {type: string, enum: [process, decision, form, resource]}
+                        id: {type: string}
+                        version: {type: integer}
+                  warnings: {type: array, items: {type: string}, description: "what the rollback does not undo"}
+        default: {$ref: "#/components/responses/Problem"}
   /api/v1/lint:
     post:
       operationId: lintModels

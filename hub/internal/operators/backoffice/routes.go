@@ -88,6 +88,7 @@ func (a *API) lists(s subjects) []route {
 		{"GET /api/v1/definitions", s.instances.listDefinitions},
 		{"GET /api/v1/definitions/{key}", s.instances.showDefinition},
 		{"GET /api/v1/definitions/{key}/xml", s.instances.definitionXML},
+		{"GET /api/v1/definitions/{key}/rollback", s.instances.planRollback},
 		{"POST /api/v1/lint", lintModels},
 		{"GET /api/v1/cluster", a.showCluster},
 		{"GET /api/v1/jobs", s.instances.listJobs},

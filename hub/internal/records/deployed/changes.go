@@ -20,7 +20,10 @@ const maxChangeBytes = 48 << 10
 // Changes describes a deployment for its approver, one line for each difference from the latest deployed version. It says so where it
 // cannot compare, and where it leaves lines out.
 func (m *Models) Changes(ctx context.Context, resources []Resource) []string {
-	var all []string
+	all, err := m.notRolledBack(ctx, resources) // first, so that the limit never cuts them off
+	if err != nil {
+		all = []string{fmt.Sprintf("the dependencies are NOT COMPARED (%v)", err)}
+	}
 	for _, r := range resources {
 		lines, err := m.changesOf(ctx, r)
 		if err != nil {

@@ -1,6 +1,6 @@
 // Package deployed answers questions about the deployed models that the engine's protocol has no query for: which version has a tag,
-// whether a process can make a payment, and what a deployment would change. It reads the operations store, which is up to a second
-// behind the engine.
+// whether a process can make a payment, and what a deployment or a rollback would change. It reads the operations store, which is up
+// to a second behind the engine.
 package deployed
 
 import (

@@ -309,6 +309,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/definitions/{key}/rollback": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The files to deploy for a rollback to this version; nothing is changed */
+        get: operations["planRollback"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/lint": {
         parameters: {
             query?: never;
@@ -5722,6 +5739,44 @@ export interface operations {
                 };
                 content: {
                     "application/xml": string;
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    planRollback: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                key: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": {
+                        /** @description the process, and all that it binds to its deployment */
+                        files: {
+                            name: string;
+                            text: string;
+                        }[];
+                        /** @description the versions in those files */
+                        restores: {
+                            /** @enum {string} */
+                            kind: "process" | "decision" | "form" | "resource";
+                            id: string;
+                            version: number;
+                        }[];
+                        /** @description what the rollback does not undo */
+                        warnings: string[];
+                    };
                 };
             };
             default: components["responses"]["Problem"];
