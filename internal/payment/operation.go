@@ -61,10 +61,7 @@ type Operation struct {
 	Deliveries []int32 `json:"deliveries,omitempty"`
 	// Overdue is true while the outcome is unknown after the deadline.
 	Overdue bool `json:"overdue,omitempty"`
-	// Rejections counts the rejections of a booking or a release, which keep their reference. Losses counts how often the place
-	// had no trace of a request.
-	Rejections int `json:"rejections,omitempty"`
-	Losses     int `json:"losses,omitempty"`
+	Setbacks
 	// Decision is an operator's. It takes effect if the next query gives no outcome.
 	Decision *Decision `json:"decision,omitempty"`
 	// Disputed is true once the place has denied an operation that an operator called done. The operator has either erred or made the
@@ -75,6 +72,16 @@ type Operation struct {
 	Unverified bool `json:"unverified,omitempty"`
 	Callbacks
 	Parking
+}
+
+// Setbacks is what has made an operation begin again.
+type Setbacks struct {
+	// Rejections counts the rejections of a booking or a release, which keep their reference. Losses counts how often the place
+	// had no trace of a request.
+	Rejections int `json:"rejections,omitempty"`
+	Losses     int `json:"losses,omitempty"`
+	// Restart is set once SentAt has been moved without a sending. See [TimeOfSending].
+	Restart Restart `json:"restart,omitzero"`
 }
 
 // Callbacks is what a place has reported about an operation without a query.

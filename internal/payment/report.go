@@ -181,7 +181,8 @@ func dispute(o *Operation, now int64) {
 	if !o.done() && o.Decision == nil {
 		return
 	}
-	o.State, o.Since, o.SentAt = Open, now, now
+	restartDeadline(o, now)
+	o.State = Open
 	o.Overdue, o.Disputed, o.Unverified, o.Decision, o.ByOperator = true, true, false, nil, false
 	o.Reason = "an operator decided done, but there is no trace of it there. " +
 		"Decide retry to send it, rejected to give it up, or done again if it was posted by hand"

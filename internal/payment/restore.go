@@ -153,11 +153,12 @@ func (p *Payment) requireAudit(e Entry, restoredAt int64) {
 	for _, o := range p.Operations {
 		o.Deliveries = nil
 		if o.State == Unsent {
+			restartDeadline(o, e.At) // It may have been sent after the backup, at an unknown time.
 			o.State = Open
 		}
 		if o.Unresolved() {
-			o.Since, o.SentAt, o.Deliveries = e.At, e.At, []int32{e.Sequence}
-			o.Member.Restored = IsMember(o)
+			restartDeadline(o, e.At)
+			o.Deliveries, o.Member.Restored = []int32{e.Sequence}, IsMember(o)
 		}
 		if o.State == Rejected && p.PlaceOf(o).OnRail() { // the callback of a late success may be lost
 			o.Since, o.Unverified = e.At, true
@@ -303,7 +304,7 @@ func (p *Payment) discover(reference string, now int64) *Operation {
 		return nil
 	}
 	o := p.admit(candidates[i], now)
-	o.State, o.SentAt, o.Deliveries = Open, now, []int32{p.Restore.Entry}
+	o.State, o.SentAt, o.Restart, o.Deliveries = Open, now, Restart{At: now}, []int32{p.Restore.Entry}
 	p.Closing = p.Closing || o.Kind == Release
 	p.supersedePayouts(o)
 	return o

@@ -19,12 +19,13 @@ func operationEntries(t ops.Transfer) (requests, results []Entry) {
 			continue
 		}
 		o := t.Payment.Operation(m.Key)
-		wasSent := o.SentAt != 0 && o.State != payment.Unsent && o.State != payment.Void && !o.RuledOut
+		sentAt := payment.TimeOfSending(o)
+		wasSent := sentAt != 0 && o.State != payment.Void && !o.RuledOut
 		switch {
 		case wasSent && payment.IsMember(o):
-			requests = append(requests, operationEntry(t, m, o.SentAt, Operation, "operation.sealed"))
-		case wasSent && (o.Unresolved() || o.Since-o.SentAt >= noticeable):
-			requests = append(requests, operationEntry(t, m, o.SentAt, Operation, "operation.sent"))
+			requests = append(requests, operationEntry(t, m, sentAt, Operation, "operation.sealed"))
+		case wasSent && (o.Unresolved() || o.Since-sentAt >= noticeable):
+			requests = append(requests, operationEntry(t, m, sentAt, Operation, "operation.sent"))
 		}
 		if !o.Unresolved() {
 			e := resultEntry(t, m, cmp.Or(o.Since, t.StartedAt), resultKey(t.Payment, o))

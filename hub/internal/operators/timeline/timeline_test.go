@@ -107,6 +107,13 @@ func TestAnOperationSaysWhatItWaitsForAndUntilWhen(t *testing.T) {
 	}
 }
 
+func TestARestoredPayoutHasItsTrueTimeOfSendingOrNone(t *testing.T) {
+	known := payment.Operation{State: payment.Open, Setbacks: payment.Setbacks{Restart: payment.Restart{At: 1000, SentAt: 400}}}
+	expectLines(t, waitingPayout(known, nil), "0 Accepted", "400 Payout at acme: sent", "400 Payout at acme: waits")
+	lost := payment.Operation{State: payment.Open, Setbacks: payment.Setbacks{Restart: payment.Restart{At: 1000}}}
+	expectLines(t, waitingPayout(lost, nil), "0 Accepted", "1000 Payout at acme: waits")
+}
+
 func TestEachStateOfAnActionHasAText(t *testing.T) {
 	for _, state := range contract.ActionStates() {
 		action := ops.Action{State: state, ActionRecord: contract.ActionRecord{Action: contract.OperatorAction{Kind: contract.ActionRefund}}}

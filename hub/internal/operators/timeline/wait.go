@@ -110,7 +110,7 @@ func operationWait(f Facts, m ops.Movement, o *payment.Operation) Entry {
 	case o.State == payment.Open:
 		key = "response"
 	}
-	e := operationEntry(f.Transfer, m, cmp.Or(o.SentAt, o.Since), Wait, "wait."+key)
+	e := operationEntry(f.Transfer, m, cmp.Or(payment.TimeOfSending(o), o.Since), Wait, "wait."+key)
 	if key == "pending" && o.ExpectedBy != 0 {
 		e.Wording.Values["date"] = dateText(o.ExpectedBy)
 		e = e.reworded("wait.pending.expected")
