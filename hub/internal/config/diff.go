@@ -15,8 +15,13 @@ type leaf struct {
 	declaration
 }
 
-// leaves returns every value by its path, such as greenbank.rails.acme.url. An entry of a list is named by its id, or else by its index.
-func (d Document) leaves(kinds Kinds) map[string]leaf {
+// tenantEntry is the declaration of a document's entries.
+var tenantEntry = declaration{of: reflect.TypeFor[Tenant]()}
+
+// leaves returns every value by its path, such as greenbank.rails.acme.url.
+func (d Document) leaves(kinds Kinds) map[string]leaf { return leavesOf([]any(d), kinds, byIDKey) }
+
+func leavesOf(document any, kinds Kinds, naming entryNaming) map[string]leaf {
 	leaves := map[string]leaf{}
 	var walk func(path string, v any, declared declaration)
 	walk = func(path string, v any, declared declaration) {
@@ -27,12 +32,8 @@ func (d Document) leaves(kinds Kinds) map[string]leaf {
 				walk(path+"."+key, item, kinds.member(declared, v, key))
 			}
 		case []any:
-			for i, item := range v {
-				if id := idOf(item); id != "" {
-					walk(path+"."+id, item, declared)
-				} else {
-					walk(fmt.Sprintf("%s[%d]", path, i), item, declared)
-				}
+			for i, name := range naming(v, declared) {
+				walk(path+name, v[i], declared)
 			}
 		default:
 			path = strings.TrimPrefix(path, ".")
@@ -42,23 +43,22 @@ func (d Document) leaves(kinds Kinds) map[string]leaf {
 			leaves[path] = leaf{fmt.Sprint(v), declared}
 		}
 	}
-	walk("", []any(d), declaration{of: reflect.TypeFor[Tenant]()})
+	walk("", document, tenantEntry)
 	return leaves
 }
 
-func idOf(entry any) string {
-	object, _ := entry.(map[string]any)
-	for key, value := range object {
-		if strings.EqualFold(key, "id") {
-			return fmt.Sprint(value)
-		}
-	}
-	return ""
+// compared returns the leaves of two documents, under paths that are equal for the same setting.
+func (d Document) compared(next Document, kinds Kinds) (before, after map[string]leaf) {
+	old, now := kinds.withoutUnchangedEnds([]any(d), []any(next), tenantEntry)
+	return leavesOf(old, kinds, byIdentity), leavesOf(now, kinds, byIdentity)
 }
 
 // ChangedPaths lists the settings in which two documents differ.
 func (d Document) ChangedPaths(next Document) []string {
-	before, after := d.leaves(Kinds{}), next.leaves(Kinds{})
+	return changedPaths(d.compared(next, Kinds{}))
+}
+
+func changedPaths(before, after map[string]leaf) []string {
 	all := maps.Clone(before)
 	maps.Copy(all, after)
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(all)), func(path string) bool {
@@ -71,8 +71,8 @@ func (d Document) ChangedPaths(next Document) []string {
 // Diff describes the change to another document, with a line for each value that goes and for each that comes. d may be from a node's
 // file, so its secrets are masked.
 func (d Document) Diff(next Document, kinds Kinds) (lines []string) {
-	before, after := d.leaves(kinds), next.leaves(kinds)
-	for _, path := range d.ChangedPaths(next) {
+	before, after := d.compared(next, kinds)
+	for _, path := range changedPaths(before, after) {
 		if old, had := before[path]; had {
 			if old.risk() != "" {
 				old.value = covered

@@ -23,7 +23,7 @@ type Directory struct {
 // Program is a programme that pays beneficiaries.
 type Program struct {
 	// ID is the value of X-Program-ID.
-	ID string `koanf:"id"`
+	ID string `koanf:"id" identity:"true"`
 	// Account pays the orders and rows that name no payer.
 	Account string `koanf:"account"`
 	// PartyIDType is the type of account, such as MSISDN; the default is ACCOUNT_ID.

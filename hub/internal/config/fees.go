@@ -25,9 +25,9 @@ type Checks struct {
 // RateBand bounds the rate between two currencies.
 type RateBand struct {
 	// From is the payer's currency.
-	From string `koanf:"from"`
+	From string `koanf:"from" identity:"true"`
 	// To is the payee's currency.
-	To string `koanf:"to"`
+	To string `koanf:"to" identity:"true"`
 	// Min is the least that one unit of the payer's currency buys, e.g. "120".
 	Min string `koanf:"min"`
 	// Max is the most that it buys, e.g. "140".

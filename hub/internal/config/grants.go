@@ -6,7 +6,7 @@ import "reflect"
 // process, such as a standing order, and has Version, Payer and Payees.
 type Grant struct {
 	// Name is what a payment's flow gives as request.grant.
-	Name string `koanf:"name" yaml:"name"`
+	Name string `koanf:"name" yaml:"name" identity:"true"`
 	// From is the end that pays: {account: ID}, payer, payee, or an account that an attribute names, such as payer.creditLine.
 	From GrantEnd `koanf:"from" yaml:"from"`
 	// To is the end that is paid: payer, payee, or an account that an attribute names, such as payer.savings.
@@ -14,7 +14,7 @@ type Grant struct {
 	// Most bounds what one payment's flow starts under the grant, in the currency of the limit.
 	Most string `koanf:"most" yaml:"most"`
 	// Process is its id.
-	Process string `koanf:"process" yaml:"process"`
+	Process string `koanf:"process" yaml:"process" identity:"true"`
 	// Version is its version number or version tag. Any other version gets an incident.
 	Version string `koanf:"version" yaml:"version"`
 	// Payer is the id of the account that pays.
@@ -30,7 +30,7 @@ type GrantedPayee struct {
 	// Type is that of the identifier, such as MSISDN or ACCOUNT_ID.
 	Type string `koanf:"type" yaml:"type"`
 	// ID is the identifier.
-	ID string `koanf:"id" yaml:"id"`
+	ID string `koanf:"id" yaml:"id" identity:"true"`
 	// SubID is its sub-identifier, if it has one.
 	SubID string `koanf:"subId" yaml:"subId"`
 	// Institution is its tenant, rail or DFSP. Without one, the tenant's routes choose.

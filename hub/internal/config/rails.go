@@ -12,7 +12,7 @@ import (
 // Rail is a scheme or provider through which a tenant pays and collects from parties outside the hub.
 type Rail struct {
 	// ID is what callers name the rail by. It must not be the id of a tenant.
-	ID string `koanf:"id" setting:"public"`
+	ID string `koanf:"id" setting:"public" identity:"true"`
 	// Kind is http (an adapter of the rail contract), mpesa, mtn, gsma, iso20022, or one that a custom binary registers.
 	// All but http define their own keys.
 	Kind string `koanf:"kind" setting:"public"`

@@ -13,7 +13,7 @@ import (
 // local scheme has defaults.
 type Tenant struct {
 	// ID is what callers send as Platform-TenantId.
-	ID string `koanf:"id" setting:"public"`
+	ID string `koanf:"id" setting:"public" identity:"true"`
 	// Clients are the common names of certificates that have the role payment-client for this tenant.
 	Clients []string `koanf:"clients" setting:"public"`
 	// Scheme selects how payments reach other institutions: local (the default) or mojaloop.
@@ -178,7 +178,7 @@ type AccountSystem struct {
 // FurtherSystem is an account system beside a tenant's default one.
 type FurtherSystem struct {
 	// ID has lower-case letters, digits and hyphens. Each entry also takes the keys of accountSystem, with the kind http, fineract or blnk.
-	ID string `koanf:"id" setting:"public"`
+	ID string `koanf:"id" setting:"public" identity:"true"`
 	// PartyIDTypes, such as BUSINESS, are those of the parties that are looked up here.
 	PartyIDTypes []string `koanf:"partyIdTypes" setting:"public"`
 	// Match is a regular expression for the whole id of those parties. With partyIdTypes, a party needs both. The first system
