@@ -46,6 +46,12 @@ func TestIssuedKeysAndTheirRevocationsSurviveARestore(t *testing.T) {
 			if got := s.try(staff, s.newKeyRequest("issue", "first", `"days":0`)); got.Status != http.StatusBadRequest {
 				s.Errorf("a key for no days gets %v", got)
 			}
+			for _, account := range []string{"ACCOUNT_ID/none", "MSISDN/27710000000"} {
+				got := s.try(staff, s.newKeyRequest("issue", "first", `"accounts":["ACCOUNT_ID/green-fees","`+account+`"]`))
+				if got.Status != http.StatusUnprocessableEntity || !strings.Contains(got.String(), account) {
+					s.Errorf("a key for the unknown account %s gets %v", account, got)
+				}
+			}
 			waiting := actionID(s.do(staff, s.newKeyRequest("issue", "first", `"days":10`)))
 			rival := actionID(s.do(staff, s.newKeyRequest("issue", "rival")))
 			s.expectKeys(map[string]int{"first": rejected})

@@ -26,7 +26,7 @@ func startOperationsAPI(h *Host, store *ops.Store, payments *paymentParts) (*bac
 	}
 	if access.Keys != nil {
 		parts.Admin.FileKeys = access.Keys.FileKeys
-		h.onActive(func() { access.Keys.AcceptIssuedKeys(apikeys.Store{Engine: h.Client, Now: time.Now}.ReadTrusted) })
+		h.onActive(func() { access.Keys.AcceptIssuedKeys(apikeys.NewStore(h.Client, time.Now).ReadTrusted) })
 	}
 	if h.HasRole("engine") || h.HasRole("gateway") {
 		parts.Cluster = func(ctx context.Context) backoffice.Cluster { return clusterFacts(ctx, h.process) }

@@ -28,6 +28,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/operators/work"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/internal/orders/returns"
+	"github.com/payhub/payhub/hub/internal/records/apikeys"
 	"github.com/payhub/payhub/internal/auth/guard"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/platform/mask"
@@ -165,6 +166,7 @@ func declareKinds(d Dependencies, actions *action.Service) (k kinds) {
 	k.admin = &admin.Kinds{
 		Actions: actions, Tenants: d.Tenants, Settings: d.Admin.Settings, Webhooks: d.Admin.Webhooks, Orders: d.Admin.Orders,
 		Client: d.Admin.Client, PreviousStore: d.Admin.PreviousStore, FileKeys: d.Admin.FileKeys, Store: d.Store,
+		Keys: apikeys.NewStore(d.Admin.Client, d.Now),
 	}
 	return k
 }

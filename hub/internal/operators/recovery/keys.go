@@ -11,7 +11,7 @@ import (
 
 // recoverKeys repeats the issues, rotations and revocations of API keys from after the backup.
 func (r *run) recoverKeys(ctx context.Context) error {
-	store := apikeys.Store{Engine: r.engine, Now: time.Now}
+	store := apikeys.NewStore(r.engine, time.Now)
 	for _, kind := range []contract.ActionKind{contract.ActionIssueKey, contract.ActionRotateKey, contract.ActionRevokeKey} {
 		err := eachItem(ctx, ops.NewJournal(r.old).Actions, ops.ActionFilter{Kind: string(kind)}, func(a ops.Action) error {
 			// A revocation may have taken effect although the store lacks its result.

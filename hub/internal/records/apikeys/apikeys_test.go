@@ -2,6 +2,7 @@ package apikeys
 
 import (
 	"encoding/json"
+	"errors"
 	"slices"
 	"testing"
 	"time"
@@ -28,9 +29,13 @@ func TestOnlyGuardedEntriesCountAndTheirOrderDoesNot(t *testing.T) {
 		stored(Change{ID: "c"}), stored(Change{ID: "b"}),
 	}
 	for range 2 {
-		keys, err := fold(journal)
+		var err error
+		keys := newIndex()
+		for _, e := range journal {
+			err = errors.Join(err, keys.add(e))
+		}
 		var states []string
-		for _, k := range keys {
+		for _, k := range keys.all() {
 			states = append(states, k.ID+" "+StateOf(k.Key, now.Add(time.Minute)))
 		}
 		if slices.Sort(states); err != nil || !slices.Equal(states, []string{"a expired", "b revoked", "c active"}) {

@@ -84,10 +84,10 @@ func (k *Kinds) RevokeKey() action.Kind[KeyRevocation] {
 }
 
 func (k *Kinds) planKeyIssue(ctx context.Context, _ action.Caller, r KeyIssue) (action.Plan, error) {
-	if _, err := k.issuedKeys(ctx, r.Tenant); err != nil {
+	if err := k.checkTenant(ctx, r.Tenant); err != nil {
 		return action.Plan{}, err
 	}
-	return k.planNewKey(ctx, r.NewKey, apikeys.Change{Accounts: r.Accounts, ReadOnly: r.ReadOnly})
+	return k.planNewKey(ctx, r.NewKey, apikeys.Change{Accounts: r.Accounts, ReadOnly: r.ReadOnly}, nil)
 }
 
 func (k *Kinds) planKeyRotation(ctx context.Context, _ action.Caller, r KeyRotation) (action.Plan, error) {
@@ -112,10 +112,11 @@ func (k *Kinds) planKeyRotation(ctx context.Context, _ action.Caller, r KeyRotat
 			change.Ends = append(change.Ends, key.ID)
 		}
 	}
-	return k.planNewKey(ctx, r.NewKey, change)
+	return k.planNewKey(ctx, r.NewKey, change, last.Accounts)
 }
 
-func (k *Kinds) planNewKey(ctx context.Context, r NewKey, change apikeys.Change) (action.Plan, error) {
+// planNewKey does not look up the accounts that the client has already, so that a rotation works while its account system is down.
+func (k *Kinds) planNewKey(ctx context.Context, r NewKey, change apikeys.Change, had []string) (action.Plan, error) {
 	days := *cmp.Or(r.Days, new(defaultKeyDays))
 	change.Tenant, change.Client, change.ID, change.Hash = r.Tenant, r.Client, r.ID, r.Hash
 	change.Expires = k.Actions.Now().UTC().AddDate(0, 0, days).Truncate(time.Second)
@@ -132,7 +133,8 @@ func (k *Kinds) planNewKey(ctx context.Context, r NewKey, change apikeys.Change)
 	if err := change.Key().Check(); err != nil {
 		return action.Plan{}, action.Invalid("%v", err)
 	}
-	return planOf(r.Reason, change), nil
+	added := slices.DeleteFunc(slices.Clone(change.Accounts), func(account string) bool { return slices.Contains(had, account) })
+	return planOf(r.Reason, change), k.checkAccounts(ctx, r.Tenant, added)
 }
 
 func (k *Kinds) planKeyRevocation(ctx context.Context, _ action.Caller, r KeyRevocation) (action.Plan, error) {
@@ -158,11 +160,14 @@ func planOf(reason string, change apikeys.Change) action.Plan {
 
 // issuedKeysNamed returns the issued keys with an id, or those of a client, oldest first. There is at least one.
 func (k *Kinds) issuedKeysNamed(ctx context.Context, tenant, name string) ([]apikeys.Key, error) {
-	set, err := k.issuedKeys(ctx, tenant)
+	if err := k.checkTenant(ctx, tenant); err != nil {
+		return nil, err
+	}
+	keys, err := k.Keys.Related(ctx, apikeys.Change{Tenant: tenant, Client: name, ID: name})
 	if err != nil {
 		return nil, err
 	}
-	keys := slices.DeleteFunc(set.Keys, func(key apikeys.Key) bool { return key.Tenants[0] != tenant || key.ID != name && key.Name != name })
+	keys = slices.DeleteFunc(keys, func(key apikeys.Key) bool { return key.Tenants[0] != tenant })
 	if len(keys) == 0 {
 		return nil, action.NotFound("see payhub apikey list; a key in a file is changed with --file",
 			"the tenant has no issued key %q", action.Short(name))
@@ -170,32 +175,30 @@ func (k *Kinds) issuedKeysNamed(ctx context.Context, tenant, name string) ([]api
 	return keys, nil
 }
 
-// issuedKeys returns those of all tenants, if the caller may act for one.
-func (k *Kinds) issuedKeys(ctx context.Context, tenant string) (apikeys.Set, error) {
+// checkTenant rejects a tenant that the caller may not act for, or that the node does not serve.
+func (k *Kinds) checkTenant(ctx context.Context, tenant string) error {
 	if err := action.CheckTenant(ctx, tenant); err != nil {
-		return apikeys.Set{}, err
+		return err
 	}
 	if !slices.Contains(k.Tenants, tenant) {
-		return apikeys.Set{}, action.NotFound("see hub.tenants", "this node serves no tenant %q", action.Short(tenant))
+		return action.NotFound("see hub.tenants", "this node serves no tenant %q", action.Short(tenant))
 	}
-	return k.keyStore().Read(ctx)
+	return nil
 }
-
-func (k *Kinds) keyStore() apikeys.Store { return apikeys.Store{Engine: k.Client, Now: k.Actions.Now} }
 
 // ClientKeys lists the keys of the payment clients of all tenants, issued or in this node's file.
 func (k *Kinds) ClientKeys(ctx context.Context) ([]apikeys.Listed, error) {
 	if k.FileKeys == nil {
 		return nil, nil
 	}
-	set, err := k.keyStore().Read(ctx)
-	return apikeys.List(set.Keys, k.FileKeys(), k.Actions.Now()), err
+	issued, err := k.Keys.All(ctx)
+	return apikeys.List(issued, k.FileKeys(), k.Actions.Now()), err
 }
 
 func (k *Kinds) changeKeys(ctx context.Context, a contract.OperatorAction, _ contract.ActionTarget) (contract.ActionItem, error) {
 	change, err := apikeys.ChangeOf(a)
 	if err == nil {
-		err = k.keyStore().Apply(ctx, a, k.Actions.Now())
+		err = k.Keys.Apply(ctx, a, k.Actions.Now())
 	}
 	if change.ID == "" {
 		return action.Succeeded("revoked: %s", strings.Join(change.Ends, ", ")), err

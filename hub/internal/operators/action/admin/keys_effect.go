@@ -2,6 +2,7 @@ package admin
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -18,14 +19,14 @@ func (k *Kinds) keyEffect(ctx context.Context, a contract.OperatorAction) (actio
 	if err != nil {
 		return action.Effect{}, err
 	}
-	set, err := k.keyStore().Read(ctx)
+	related, err := k.Keys.Related(ctx, change)
 	if err != nil {
 		return action.Effect{}, err
 	}
 	if change.ID == "" {
-		return k.revocationEffect(change, set), nil
+		return k.revocationEffect(change, related), nil
 	}
-	if err := k.checkNewKey(a, change, set); err != nil {
+	if err := k.checkNewKey(ctx, a, change, related); err != nil {
 		return action.Effect{}, err
 	}
 	verb, scope := "pay from and read", "every account"
@@ -46,8 +47,8 @@ func (k *Kinds) keyEffect(ctx context.Context, a contract.OperatorAction) (actio
 	return effect, nil
 }
 
-func (k *Kinds) revocationEffect(change apikeys.Change, set apikeys.Set) action.Effect {
-	for _, key := range set.Keys {
+func (k *Kinds) revocationEffect(change apikeys.Change, related []apikeys.Key) action.Effect {
+	for _, key := range related {
 		if slices.Contains(change.Ends, key.ID) {
 			change.Tenant, change.Client = key.Tenants[0], key.Name
 		}
@@ -61,11 +62,13 @@ func (k *Kinds) revocationEffect(change apikeys.Change, set apikeys.Set) action.
 }
 
 // checkNewKey runs again after the approval, so that two waiting requests cannot both give a client its key.
-func (k *Kinds) checkNewKey(a contract.OperatorAction, change apikeys.Change, set apikeys.Set) error {
-	if set.IsFull {
-		return action.Conflict("use the key file", "the hub has issued as many keys this year as it can store")
+func (k *Kinds) checkNewKey(ctx context.Context, a contract.OperatorAction, change apikeys.Change, related []apikeys.Key) error {
+	if err := k.Keys.CheckRoom(ctx); errors.Is(err, apikeys.ErrNeedsFormat) {
+		return action.Conflict("finish the upgrade with payhub cluster raise-format", "%v", err)
+	} else if err != nil {
+		return err
 	}
-	for _, other := range set.Keys {
+	for _, other := range related {
 		isClients := other.Name == change.Client && other.Tenants[0] == change.Tenant
 		isActive := apikeys.StateOf(other.Key, k.Actions.Now()) == apikeys.Active
 		switch {
