@@ -43,6 +43,7 @@ const cases = [
   ['suspense ESCROW', '60.00', parties, 'correct:payee refund'],
   ...['MESSAGE', 'RESPONSE'].map(cause => [`waits ${cause}`, '60.00', parties, 'cancel']),
   ['exceptions payment.start-failed', '60.00', parties, 'settle:dismiss'],
+  ['exceptions grant.not-taken-back', '60.00', parties, 'settle:dismiss'],
   ['exceptions payment.collected-twice', '60.00', parties, 'refund settle:dismiss'],
   ['batches draft', '2074.25', { rows: 5, totalRows: 5, file: 'wages.csv' }, '!approve-batch reject-batch'],
   ['batches duplicate', '2074.25', { rows: 2, totalRows: 5, file: 'wages.csv' }, '!approve-new-rows approve-batch reject-batch'],

@@ -102,11 +102,15 @@ func (s safeguards) TakeBack(ctx context.Context, p *payment.Payment) error {
 	if err := s.Recovered(ctx, time.Time{}); err != nil { // A restore may have lost the parent, a start or an earlier take-back.
 		return err
 	}
-	return s.takeBacks().After(ctx, p)
+	err := s.takeBacks().After(ctx, p)
+	if errors.Is(err, starts.ErrExpired) {
+		return s.OpenException(ctx, p, "grant.not-taken-back", err.Error()+". Find what it has paid in the books, and take that back there")
+	}
+	return err
 }
 
 func (s safeguards) takeBacks() starts.TakeBacks {
-	return starts.TakeBacks{Client: s.host.Client, Refunds: s.host.refunds, Counter: newGrantCounter(s.host)}
+	return starts.TakeBacks{Client: s.host.Client, Refunds: s.host.refunds, Counter: newGrantCounter(s.host), Archive: s.host.archive}
 }
 
 func (s safeguards) OtherAttempts(ctx context.Context, p *payment.Payment) ([]*payment.Payment, error) {

@@ -44,6 +44,7 @@ var ownExceptions = map[string]func(*lineage.Lineage) bool{
 	succeededLate:          isReturned,
 	collectedTwice:         nil,
 	"payment.start-failed": nil,
+	"grant.not-taken-back": nil,
 	"batch.row-paid-twice": isReturned,
 	creditedTwice:          isTakenBack,
 	"rail.other-outcome":   isReturned,

@@ -4,19 +4,27 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
+	"github.com/payhub/payhub/hub/internal/records/archive"
 	"github.com/payhub/payhub/hub/internal/records/refund"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/lineage"
 )
+
+// ErrExpired means that a take-back may be due, and that the retention has deleted a payment without which it cannot be made.
+var ErrExpired = errors.New("operations.retention has deleted it, so the hub cannot take a grant's money back")
 
 // TakeBacks gives the money of named grants back to the accounts that have paid it. It keeps no state, so any node may repeat any call.
 type TakeBacks struct {
 	Client  *sdk.Client
 	Refunds *refund.Service
 	Counter Counter
+	// Archive may be nil.
+	Archive *archive.Archive
 }
 
 // After starts the corrections that are due, now that a payment which [payment.ConcernsGrants] is final. They cannot fail, so it does
@@ -28,7 +36,10 @@ func (t TakeBacks) After(ctx context.Context, p *payment.Payment) error {
 	}
 	book, err := t.Refunds.OfParent(ctx, name)
 	if errors.Is(err, refund.ErrNoLegs) { // The retention has deleted it, and with it the list of its starts.
-		return nil
+		if p.Status().State != contract.Committed {
+			return nil
+		}
+		return fmt.Errorf("the payment %s: %w", name.ID, ErrExpired)
 	}
 	if err != nil || len(book.Original.Flow.Granted) == 0 {
 		return err
@@ -45,10 +56,30 @@ func (t TakeBacks) After(ctx context.Context, p *payment.Payment) error {
 			err = errors.Join(err, t.takeBack(ctx, name.Owner, start, due))
 		}
 	}
-	if err != nil || parent.Payment.Status().State != contract.Aborted {
+	if err == nil && parent.Payment.Status().State == contract.Aborted {
+		err = t.freeLimits(ctx, parent.Payment)
+	}
+	if err != nil {
 		return err
 	}
-	return t.freeLimits(ctx, parent.Payment)
+	return t.checkKept(ctx, parent)
+}
+
+// checkKept returns ErrExpired if a start is due back whose payment may have been deleted before its parent.
+func (t TakeBacks) checkKept(ctx context.Context, parent *lineage.Lineage) error {
+	accepted := time.UnixMilli(parent.Payment.History.CreatedAt())
+	if !t.Archive.IsOnlyRecord(accepted) || t.Archive.Keeps(accepted) {
+		return nil
+	}
+	for _, start := range parent.Payment.Flow.Granted {
+		switch book, err := t.find(ctx, parent.Payment.Terms.Owner(), start); {
+		case err != nil:
+			return err
+		case book == nil && parent.DueBack(start) > 0:
+			return fmt.Errorf("the payment %s of the grant %s: %w", start.TransactionID, start.Grant, ErrExpired)
+		}
+	}
+	return nil
 }
 
 // freeLimits gives the grants' limits back what an ABORTED parent has used. Like a payer's limit, they go on counting a refunded one.

@@ -97,6 +97,7 @@ export const workEn = {
   'item.waits.RESPONSE': 'A payment of {amount} has waited too long for its caller’s response, and no timer will end that wait.',
   'item.suspense.ESCROW': '{amount} is still in an escrow account, although its payment’s flow has ended.',
   'item.exceptions.payment.start-failed': 'A payment that a flow has started has failed, so the money is still in the account that was to pay.',
+  'item.exceptions.grant.not-taken-back': 'A grant’s money may be due back, but the payments that show it are past their retention. Check the books.',
   'item.exceptions.payment.collected-twice': 'The payer may have paid twice: a rail collected a payment late, after the payer was asked again.',
   'item.receivables': '{amount} had to be taken back from an account that could not pay it, and is still owed.',
 

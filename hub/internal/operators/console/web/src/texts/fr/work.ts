@@ -98,6 +98,7 @@ export const workFr: Record<keyof typeof workEn, string> = {
   'item.waits.RESPONSE': 'Un paiement de {amount} attend la réponse de son émetteur depuis trop longtemps, et aucun délai n’y mettra fin.',
   'item.suspense.ESCROW': '{amount} restent sur un compte séquestre, alors que le flux du paiement est terminé.',
   'item.exceptions.payment.start-failed': 'Un paiement lancé par un flux a échoué, et les fonds restent sur le compte qui devait payer.',
+  'item.exceptions.grant.not-taken-back': 'Des fonds versés par un flux sont peut-être à reprendre, mais les paiements concernés ne sont plus conservés. Vérifiez les comptes.',
   'item.exceptions.payment.collected-twice': 'Le payeur a peut-être payé deux fois : un rail a encaissé en retard, après une nouvelle demande.',
   'item.receivables': '{amount} devaient être repris sur un compte qui n’a pas pu les payer, et restent dus.',
 
