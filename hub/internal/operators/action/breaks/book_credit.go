@@ -29,6 +29,9 @@ const (
 func (k *Kinds) addCredit(ctx context.Context, e *action.Effect, credit contract.ActionTarget, amount money.Amount) error {
 	from := placeOf(credit)
 	e.Move(from, contract.EffectParty{Role: string(payment.RolePayee), Tenant: credit.Tenant, Account: credit.Account}, amount)
+	if k.chargesPayees(credit.Tenant) {
+		e.Sentence += ", less any fee that the tenant's hook charges its payee"
+	}
 	on := k.Rails.Find(credit.Tenant, from.Rail)
 	if on == nil {
 		e.Obstacle = credit.Booking.Place + " is not one of the tenant's rails"
@@ -47,6 +50,15 @@ func (k *Kinds) addCredit(ctx context.Context, e *action.Effect, credit contract
 			"; the row may be the return of this account's payout %s, which a credit does not change", payout)
 	}
 	return err
+}
+
+// chargesPayees reports whether a tenant has a fees hook for the payments to its customers.
+func (k *Kinds) chargesPayees(tenantID string) bool {
+	if k.Payments.Intake == nil {
+		return false
+	}
+	owner, _ := k.Payments.Intake.Tenants.Get(tenantID)
+	return slices.ContainsFunc(owner.BoundHooks(contract.RolePayee), func(c contract.HookCall) bool { return c.Hook == contract.HookFees })
 }
 
 // rejectionOfAccount returns why the account that a credit names cannot take its money. It returns "" if the account system does not say,
