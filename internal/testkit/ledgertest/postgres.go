@@ -96,10 +96,8 @@ func (p *Postgres) start(ctx context.Context, initdb, server string, settings []
 	if err := p.own(); err != nil {
 		return err
 	}
-	data := filepath.Join(p.folder, "data")
-	made := p.command(ctx, initdb, "-D", data, "-U", "payhub", "-A", "trust", "-E", "UTF8", "--locale=C", "-N")
-	if text, err := made.CombinedOutput(); err != nil {
-		return fmt.Errorf("initdb: %w: %s", err, bytes.TrimSpace(text))
+	if err := p.createData(ctx, initdb); err != nil {
+		return err
 	}
 	return p.serve(ctx, server, settings)
 }
