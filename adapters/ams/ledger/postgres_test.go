@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams"
-	"github.com/payhub/payhub/adapters/ams/amstest"
 	"github.com/payhub/payhub/adapters/ams/ledger"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/testkit"
@@ -18,7 +17,7 @@ func TestTheReferenceLedgerKeepsTheContractOnPostgreSQL(t *testing.T) {
 	testkit.Integration(t)
 	server := ledgertest.PostgresFor(t)
 	testkit.Checks(t, 15) // each history is a schema of its own; the file has them all
-	amstest.Run(t, server.New)
+	keepsTheContract(t, server.New)
 }
 
 func TestNothingAcknowledgedIsLostOnPostgreSQLWhenTheProcessIsKilled(t *testing.T) {

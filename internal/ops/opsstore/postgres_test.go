@@ -34,6 +34,7 @@ func TestPostgreSQL(t *testing.T) {
 		return address
 	}
 	t.Run("holds what SQLite holds", func(t *testing.T) { sameInBoth(t, schema) })
+	t.Run("every method agrees with SQLite", func(t *testing.T) { everyMethodAgrees(t, schema(t)) })
 	t.Run("answers what SQLite answers", func(t *testing.T) {
 		store := open(t, schema(t))
 		defer store.Close()
