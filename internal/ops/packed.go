@@ -37,6 +37,12 @@ var (
 	})
 )
 
+// PreparePacking creates the process's codecs now. Only tests call it: a codec that is first used in a synctest bubble belongs to that.
+func PreparePacking() {
+	packer().EncodeAll([]byte{0}, nil)
+	unpacker()
+}
+
 func pack(text []byte) string {
 	return base64.RawStdEncoding.EncodeToString(packer().EncodeAll(text, nil))
 }

@@ -11,7 +11,6 @@ import (
 
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
-	"github.com/payhub/payhub/internal/testkit/ledgertest"
 )
 
 // run runs a command with the token of a user, who is in the group of that name.
@@ -124,29 +123,6 @@ func TestRevokingAKeyShowsAndStopsWhatItLeavesBehind(t *testing.T) {
 			}
 		}
 	})
-}
-
-// PostgreSQL has the facts of a payment packed.
-func TestStoppingAKeyCancelsItsScheduledPaymentOnPostgreSQL(t *testing.T) {
-	testkit.Integration(t)
-	store, err := ledgertest.PostgresFor(t).Schema(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
-	h := start(t, newProvider(t), "--operations.store", store, "--operations.fourEyes", "refund")
-	shop := h.client("shop", "--tenant", "greenbank")
-	order := with(orderToBlue("3"), fmt.Sprintf(`"executeAt":%q`, time.Now().Add(time.Hour).UTC().Format(time.RFC3339)))
-	var created response
-	testkit.Eventually(t, "the payment is accepted", func() bool {
-		created = shop("POST /v1/payments", order)
-		return created.status == http.StatusCreated
-	})
-	id := created.field("id")
-	testkit.Contains(t, id, func() string { return h.as("viewer", "GET /api/v1/api-keys/greenbank/shop/leftovers", "").body })
-
-	const stop = "POST /api/v1/api-keys/greenbank/shop/stop"
-	h.approve(h.want(http.StatusAccepted, h.as("green-operator", stop, `{"reason":"leaked"}`)).field("action", "id"))
-	testkit.Contains(t, "ABORTED", func() string { return shop("GET /v1/payments/"+id, "").field("state") })
 }
 
 func TestStoredDeliveriesFollowTheKeysPresentAccounts(t *testing.T) {

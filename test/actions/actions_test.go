@@ -17,9 +17,12 @@ var selected = flag.String("cases", "", "run only the cases whose names match th
 
 func TestEveryKindHasACase(t *testing.T) {
 	for _, kind := range contract.ActionKinds() {
-		if !slices.ContainsFunc(table, func(c actionCase) bool { return c.kind == kind }) {
-			t.Errorf("the kind %s has no case: add one to the table in cases_test.go", kind)
+		if !slices.ContainsFunc(walked(false), func(c actionCase) bool { return c.kind == kind }) {
+			t.Errorf("the kind %s has no case: add one to cases_test.go, and its outcome to outcomes_test.go", kind)
 		}
+	}
+	if len(walked(true)) != len(outcomes) {
+		t.Error("an outcome has the name of no case")
 	}
 }
 
@@ -32,23 +35,26 @@ func everyKind() string {
 	return strings.Join(names, ", ")
 }
 
-// onEachHub starts each hub that the selected cases need.
-func onEachHub(t *testing.T, fourEyes string, test func(*hub, []actionCase)) {
+// selectedByHub groups the cases that the flag -cases selects.
+func selectedByHub(t *testing.T, cases []actionCase) map[hubKind][]actionCase {
 	wanted, byHub := regexp.MustCompile(*selected), map[hubKind][]actionCase{}
-	for _, c := range table {
+	if !slices.ContainsFunc(table, func(c actionCase) bool { return wanted.MatchString(c.name) }) {
+		t.Fatalf("no case matches %s", wanted)
+	}
+	for _, c := range cases {
 		if wanted.MatchString(c.name) {
 			byHub[c.hub] = append(byHub[c.hub], c)
 		}
 	}
-	if len(byHub) == 0 {
-		t.Fatalf("no case matches %s", wanted)
-	}
-	for kind, cases := range byHub {
-		name := "shared"
-		if kind != sharedHub {
-			name = string(kind)
-		}
-		hubtest.Run(t, name, func(t *testing.T) { test(startHub(t, cases, fourEyes), cases) })
+	return byHub
+}
+
+func (k hubKind) String() string { return cmp.Or(string(k), "shared") }
+
+// onEachHub starts each hub that the selected cases need.
+func onEachHub(t *testing.T, fourEyes string, test func(*hub, []actionCase)) {
+	for kind, cases := range selectedByHub(t, table) {
+		hubtest.Run(t, kind.String(), func(t *testing.T) { test(startHub(t, cases, fourEyes), cases) })
 	}
 }
 

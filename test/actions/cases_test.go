@@ -181,6 +181,7 @@ var table = []actionCase{
 		return s.onRail("register")
 	}},
 	{name: "confirm-move", kind: contract.ActionConfirmMove, rail: payingRail, prepare: func(s *scene) request {
+		s.moveRail()
 		return withReason("/api/v1/places/greenbank/confirm-move", `"rail":"`+s.name+`"`)
 	}},
 	{name: "seal-submission", kind: contract.ActionSealSubmission, rail: fileRail, prepare: func(s *scene) request {
@@ -198,7 +199,9 @@ var table = []actionCase{
 		return withReason("/api/v1/webhooks/greenbank/" + s.webhook(s.token(client)) + "/disable")
 	}},
 	{name: "stop-key", kind: contract.ActionStopKey, prepare: func(s *scene) request {
-		s.webhook(s.apiKey())
+		key := s.apiKey()
+		s.webhook(key)
+		s.schedulePayment(key)
 		return withReason("/api/v1/api-keys/greenbank/" + s.name + "/stop")
 	}},
 	{name: "issue-key", kind: contract.ActionIssueKey, prepare: func(s *scene) request {
@@ -268,8 +271,8 @@ var table = []actionCase{
 	}},
 
 	// The whole hub.
-	{name: "apply-settings", kind: contract.ActionApplySettings, hub: idleHub, prepare: func(*scene) request {
-		return withReason("/api/v1/settings", `"document":"hub.tenants: [{id: greenbank, country: KE}, bluebank]"`)
+	{name: "apply-settings", kind: contract.ActionApplySettings, hub: idleHub, prepare: func(s *scene) request {
+		return withReason("/api/v1/settings", `"document":`+encode(s.settingsInKenya()))
 	}},
 	{name: "recover", kind: contract.ActionRecover, hub: restoredHub, prepare: func(s *scene) request {
 		s.backUp()

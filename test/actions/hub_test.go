@@ -10,10 +10,14 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"syscall"
 	"testing"
 	"time"
 
+	"google.golang.org/grpc/credentials"
+
+	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/auth/authtest"
 	"github.com/payhub/payhub/internal/sim/darajasim"
@@ -70,16 +74,21 @@ const (
 
 const incomingKey = "0123456789abcdef0123456789abcdef"
 
-func railSettings(t *testing.T, id string, kind railKind) string {
+func (h *hub) railSettings(id string, kind railKind) string {
+	t := h.test
 	switch kind {
 	case fileRail:
 		return fmt.Sprintf("{id: %s, kind: %s}", id, kind)
 	case mpesaRail:
 		provider := darajasim.New(0)
 		t.Cleanup(provider.Close)
+		recorder := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			h.providerCalls.Store(r.URL.Path, true)
+			provider.ServeHTTP(w, r)
+		})
 		return fmt.Sprintf("{id: %s, kind: mpesa, url: %q, consumerKey: k, consumerSecret: s, shortcode: 600000, passkey: p, "+
 			"initiator: i, securityCredential: c, c2b: true, sources: [127.0.0.0/8], incomingKeys: [%q]}",
-			id, hubtest.NewServer(t, provider).URL, incomingKey)
+			id, hubtest.NewServer(t, recorder).URL, incomingKey)
 	}
 	adapter := hubtest.NewServer(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch {
@@ -94,14 +103,17 @@ func railSettings(t *testing.T, id string, kind railKind) string {
 	return fmt.Sprintf("{id: %s, kind: http, url: %q, incomingKeys: [%q]}", id, adapter.URL, incomingKey)
 }
 
-// hub is payhub dev under oidc, with the tenants greenbank and bluebank.
+// hub has the tenants greenbank and bluebank. It is either payhub dev under oidc, or a site.
 type hub struct {
 	*dev.Process
+	site                      *site
 	test                      *testing.T
 	idp                       *authtest.Provider
 	flags                     []string
 	keyFile, backups, exports string
 	lastBackup                int
+	// providerCalls has the paths that the hub has called at M-PESA.
+	providerCalls sync.Map
 }
 
 func startHub(t *testing.T, cases []actionCase, fourEyes string) *hub {
@@ -113,7 +125,7 @@ func startHub(t *testing.T, cases []actionCase, fourEyes string) *hub {
 	var rails []string
 	for _, c := range cases {
 		if c.rail != "" {
-			rails = append(rails, railSettings(t, c.name, c.rail))
+			rails = append(rails, h.railSettings(c.name, c.rail))
 		}
 	}
 	const security = "--gateway.security."
@@ -239,11 +251,32 @@ func encode(value any) string {
 	return strings.TrimSpace(text.String())
 }
 
-func (s *scene) token(u user) string { return s.hub.idp.Token(u.name, u.groups...) }
+func (s *scene) token(u user) string {
+	if site := s.hub.site; site != nil {
+		return site.credentials[u.groups[0]]
+	}
+	return s.hub.idp.Token(u.name, u.groups...)
+}
+
+// dial connects to the engine as a hub.
+func (s *scene) dial() *sdk.Client {
+	address, options := grpcAddress, []sdk.ClientOption{sdk.WithToken(s.token(member("hub")))}
+	if s.hub.site != nil {
+		options = append(options, sdk.WithTLS(credentials.NewTLS(s.tlsOf(""))))
+	} else {
+		address = s.hub.Addresses.GRPC
+	}
+	engine, err := hubtest.Dial(address, options...)
+	s.must(err)
+	return engine
+}
 
 // send sends a request for greenbank with an idempotency key.
 func (s *scene) send(token, key string, r request) response {
 	s.Helper()
+	if s.hub.site != nil {
+		return s.sendToSite(token, key, r)
+	}
 	method, path, _ := strings.Cut(r.route, " ")
 	got, err := s.hub.Try(method, path, r.body, "Authorization: Bearer "+token, "Content-Type: application/json",
 		"Platform-TenantId: greenbank", "X-CorrelationID: "+key, "Idempotency-Key: "+key)
@@ -279,7 +312,10 @@ func (s *scene) succeeded(r request, got response) response {
 // poll reads a path until the response is as wanted. It slows down, because some states take minutes of the fake clock.
 func (s *scene) poll(path, what string, holds func(response) bool) (got response) {
 	s.Helper()
-	const limit = 15 * time.Minute
+	limit := 15 * time.Minute
+	if s.hub.site != nil { // Its idle time costs queries.
+		limit = 3 * time.Minute
+	}
 	for pause, began := 100*time.Millisecond, time.Now(); time.Since(began) < limit; pause = min(2*pause, 5*time.Second) {
 		if got = s.try(staff, get(path)); holds(got) {
 			return got
@@ -313,6 +349,9 @@ func catchUp() { time.Sleep(time.Second) }
 
 func (s *scene) command(args ...string) string {
 	s.Helper()
+	if s.hub.site != nil {
+		return strings.TrimSpace(s.run(s.token(administrator), args...).Out)
+	}
 	at := s.hub.Addresses
 	got := dev.Run(s, []string{"PAYHUB_TOKEN=" + s.token(staff), "PAYHUB_ADDRESS=" + at.GRPC, "PAYHUB_HTTP_ADDRESS=" + at.HTTP}, args...)
 	if got.Code != 0 {
@@ -322,6 +361,10 @@ func (s *scene) command(args ...string) string {
 }
 
 func (s *scene) backUp() {
+	if s.hub.site != nil {
+		s.command("backup", "create")
+		return
+	}
 	s.hub.lastBackup++
 	s.command("backup", "create", "--backup", strconv.Itoa(s.hub.lastBackup), "--management-address", s.hub.Addresses.Management)
 }
@@ -330,6 +373,10 @@ func (s *scene) backUp() {
 func (s *scene) restore() {
 	catchUp()
 	h := s.hub
+	if h.site != nil {
+		s.restoreSite()
+		return
+	}
 	h.End(syscall.SIGTERM)
 	old, data := h.Data, h.test.TempDir()
 	s.command("backup", "restore", "--from", h.backups, "--backup", strconv.Itoa(h.lastBackup), "--data", data, "--old-data", old)
@@ -341,6 +388,10 @@ func (s *scene) restore() {
 // setLedgerBack makes the ledger of greenbank lose what a function does.
 func (s *scene) setLedgerBack(lost func()) {
 	h := s.hub
+	if h.site != nil {
+		s.setSiteLedgerBack(lost)
+		return
+	}
 	h.End(syscall.SIGTERM)
 	file := filepath.Join(h.Data, "ledger-greenbank.db")
 	earlier, err := os.ReadFile(file)

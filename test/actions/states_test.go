@@ -4,6 +4,7 @@ import (
 	"encoding/base64"
 	"fmt"
 	"net/http"
+	"path/filepath"
 	"strings"
 	"time"
 
@@ -61,10 +62,9 @@ targetNamespace="t"><process id="%[1]s" isExecutable="true"><startEvent id="s"/>
 
 // deploy deploys a flow of two tasks that no worker serves, and returns its key.
 func (s *scene) deploy(id string) string {
-	engine, err := hubtest.Dial(s.hub.Addresses.GRPC, sdk.WithToken(s.token(member("hub"))))
-	s.must(err)
+	engine := s.dial()
 	defer engine.Close()
-	_, err = engine.Deploy(s.Context(), sdk.Resource{Name: id + ".bpmn", Content: fmt.Appendf(nil, twoTasks, id)})
+	_, err := engine.Deploy(s.Context(), sdk.Resource{Name: id + ".bpmn", Content: fmt.Appendf(nil, twoTasks, id)})
 	s.must(err)
 	catchUp()
 	search := post("/v2/process-definitions/search", fmt.Sprintf(`{"filter":{"processDefinitionId":%q}}`, id))
@@ -220,7 +220,11 @@ func (s *scene) onRail(verb string, members ...string) request {
 
 // gathering returns the path of a submission with one payout.
 func (s *scene) gathering() string {
-	s.pay(s.name, unansweredWallet, "RESERVED")
+	if s.hub.site != nil {
+		s.awaitPayment(s.do(client, post("/v1/payments", fmt.Sprintf(portalOrder, s.name))).field("id"), "RESERVED")
+	} else {
+		s.pay(s.name, unansweredWallet, "RESERVED")
+	}
 	return "/api/v1/submissions/greenbank/" + s.name + "/" + field(s.awaitItem("/api/v1/submissions", "rail"), "id")
 }
 
@@ -228,12 +232,19 @@ func (s *scene) gathering() string {
 func (s *scene) submitted(state string) string {
 	path := s.gathering()
 	s.act(withReason(path + "/seal"))
-	s.awaitState(path, state)
+	if s.hub.site != nil { // A portal reports nothing, so the file only gets as far as the operator.
+		s.do(staff, post(path+"/download", "{}"))
+	} else {
+		s.awaitState(path, state)
+	}
 	return path
 }
 
 // bankResponse returns a file by which the bank confirms the payout of a submission.
 func (s *scene) bankResponse() string {
+	if s.hub.site != nil {
+		return fmt.Sprintf(portalResponse, filepath.Base(s.submitted("SENT")))
+	}
 	file, err := base64.StdEncoding.DecodeString(s.do(staff, post(s.submitted("SENT")+"/download", "{}")).field("content"))
 	s.must(err)
 	reference, _, _ := strings.Cut(string(file), ",")
@@ -251,6 +262,14 @@ func (s *scene) apiKey() string {
 	key := s.command("apikey", "create", s.name, "--file", s.hub.keyFile, "--tenant", "greenbank")
 	time.Sleep(time.Second) // The hub reads the file again.
 	return key
+}
+
+// settingsInKenya returns the hub's tenants, of which greenbank has got a country.
+func (s *scene) settingsInKenya() string {
+	if s.hub.site != nil {
+		return s.settingsWith("country: KE")
+	}
+	return "hub.tenants: [{id: greenbank, country: KE}, bluebank]"
 }
 
 // Reconciliation.

@@ -16,7 +16,7 @@ var (
 	// longForm matches tests that have a latency mark, or that do more in `make torture`.
 	longForm = regexp.MustCompile(`testkit\.(Torture|Torturing|Scale|TooSlow|Within)\(`)
 	// ownPart matches packages whose long forms run in a part of their own.
-	ownPart = anyPackage(`hub/internal/execution/executor`, `test/(badday|crash|histories|kafka|production|rails)`)
+	ownPart = anyPackage(`hub/internal/execution/executor`, `test/(actions|badday|crash|histories|kafka|production|rails)`)
 )
 
 // binaryScenarios run against the binary in real time. A whole package cannot: some scenarios sleep for minutes, and one for a day.
@@ -83,6 +83,7 @@ func (s tortureSteps) addSuites() {
 	// go test reports a failed subtest only when its parent ends, so without -failfast a stopped step would hide it.
 	s.add("planted-legs", "hub/internal/execution/executor",
 		verboseTest+"-failfast -run=TestPlantedBugsAreCaught ./hub/internal/execution/executor")
+	s.add("planted-legs", "test/actions", verboseTest+"-run=TestThePlantedBugIsCaught ./test/actions")
 	s.add("legs", "5,000 random flows", verboseTest+"-failfast -run=TestRandomFlowsKeepTheBooks ./hub/internal/execution/executor")
 	s.addRecordings("TestFlows", "engine/testdata/flows")
 	s.addRecordings("TestElements", "engine/testdata/scenarios")

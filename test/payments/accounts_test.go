@@ -1,7 +1,6 @@
 package payments_test
 
 import (
-	"encoding/json"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -61,21 +60,6 @@ func TestOperatorManagesLedgerAccounts(t *testing.T) {
 		run(listAda, 0, "ada-1 Ada OPEN 104.00 USD")
 		testkit.Contains(t, "ann", func() string { return run("action list --kind fund", 0, "") })
 		p.CheckBooks()
-	})
-}
-
-func TestFundingNeedsApprovalWhereMakerCheckerIsOn(t *testing.T) {
-	hubtest.Test(t, func(t *testing.T) {
-		run := shell(t, dev.Start(t, "", "--operations.fourEyes", "refund"))
-		run(openAda, 0, "DONE")
-		var waiting struct{ Action struct{ ID string } }
-		if err := json.Unmarshal([]byte(run(fundAda+"--amount 7.00 --reference d-1 --by ann -o json", 0, "WAITING")), &waiting); err != nil {
-			t.Fatal(err)
-		}
-		run("action approve "+waiting.Action.ID+" --by ann --reason mine", 1, "cannot also approve")
-		run(listAda, 0, "ada-1 Ada OPEN 0.00 USD")
-		run("action approve "+waiting.Action.ID+" --by bob --reason seen", 0, "DONE")
-		run(listAda, 0, "ada-1 Ada OPEN 7.00 USD")
 	})
 }
 
