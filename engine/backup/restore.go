@@ -2,6 +2,7 @@ package backup
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -61,6 +62,8 @@ type Note struct {
 	Own []Restored `json:"own"`
 	// BackupAt is when the backup was taken, in ms since the epoch. Earlier releases did not note it.
 	BackupAt int64 `json:"backupAt,omitempty"`
+	// DataFormat is the one that the old cluster wrote. Releases up to data format 8 did not note it.
+	DataFormat int `json:"dataFormat,omitempty"`
 }
 
 // Restored is where a restored partition begins.
@@ -99,6 +102,9 @@ func Restore(ctx context.Context, s Store, id int64, t Target, now int64) (Note,
 		return Note{}, err
 	}
 	note.At = now
+	if note.DataFormat, err = dataFormatOf(ctx, s, &c); err != nil {
+		return note, err
+	}
 	if err := os.RemoveAll(filepath.Join(t.Data, arriving)); err != nil { // An interrupted restore leaves it.
 		return note, err
 	}
@@ -106,6 +112,26 @@ func Restore(ctx context.Context, s Store, id int64, t Target, now int64) (Note,
 		err = errors.Join(err, clear(t.Data))
 	}
 	return note, err
+}
+
+// dataFormatOf reads every partition, because a raise may have reached only some of them, and all nodes must get the same result.
+func dataFormatOf(ctx context.Context, s Store, c *Cluster) (int, error) {
+	var configuration struct {
+		Format int `json:"format"`
+	}
+	_ = json.Unmarshal(c.Configuration, &configuration) // Without a configuration, the partitions decide.
+	newest := configuration.Format
+	for partition := int32(1); partition <= c.Partitions; partition++ {
+		m, err := ReadManifest(ctx, s, c, partition)
+		if err != nil {
+			return 0, err
+		}
+		if err := dataformat.Known().Check(fmt.Sprintf("partition %d in backup %d", partition, c.ID), m.DataFormat, ""); err != nil {
+			return 0, err
+		}
+		newest = max(newest, m.DataFormat)
+	}
+	return newest, dataformat.Known().Check(fmt.Sprint("backup ", c.ID), newest, "")
 }
 
 // Plan returns the note that a restore of a backup begins with, and the partitions that the node gets.
@@ -214,9 +240,6 @@ func (n *Note) fill(ctx context.Context, s Store, c *Cluster, data string, own [
 func restorePartition(ctx context.Context, s Store, c *Cluster, data string, partition int32) (r Restored, err error) {
 	m, err := ReadManifest(ctx, s, c, partition)
 	if err != nil {
-		return r, err
-	}
-	if err := dataformat.Known().Check(fmt.Sprintf("partition %d in backup %d", partition, c.ID), m.DataFormat, ""); err != nil {
 		return r, err
 	}
 	dir := filepath.Join(data, arriving, fmt.Sprint(partition))

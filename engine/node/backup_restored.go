@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"errors"
 	"io/fs"
 	"os"
@@ -10,6 +11,7 @@ import (
 	"github.com/payhub/payhub/engine/backup"
 	"github.com/payhub/payhub/engine/cluster/placement"
 	"github.com/payhub/payhub/engine/core"
+	"github.com/payhub/payhub/engine/dataformat"
 	"github.com/payhub/payhub/engine/export"
 	"github.com/payhub/payhub/engine/raftlog"
 )
@@ -62,12 +64,23 @@ func (n *Node) restoredFrom() string {
 // that the old cluster had when the backup was made, whose configuration is in the log of partition 1; correlation
 // keys stay where they are.
 func (n *Node) formedFrom(c *placement.Configuration) *placement.Configuration {
-	c.Program = n.config.Program.Version
+	c.Program, c.Format = n.config.Program.Version, n.firstFormat()
 	if n.backups.restored == nil {
 		return c
 	}
 	c.Version, c.MessagePartitions = n.backups.restored.ConfigurationVersion, n.backups.restored.MessagePartitions
 	return c
+}
+
+// firstFormat is the data format that the cluster is formed with. A restored cluster keeps that of its backup if this program writes it,
+// so that a restore does not end the rollback of an upgrade.
+func (n *Node) firstFormat() int {
+	if note := n.backups.restored; note != nil {
+		if format := cmp.Or(note.DataFormat, dataformat.OldestWritten); format >= dataformat.OldestWritten {
+			return format
+		}
+	}
+	return dataformat.Known().Newest
 }
 
 // restoredAs says for exporters what a partition began with on this node; nil: it was not restored here.

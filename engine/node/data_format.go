@@ -52,6 +52,14 @@ func (n *Node) announceFormat(ctx context.Context, c *placement.Configuration) e
 	return nil
 }
 
+// logPendingRaise reminds the operator of the last step of an upgrade.
+func (n *Node) logPendingRaise() {
+	if c, newest := n.configuration(), n.config.Program.Formats.Newest; !mustRaise(c) && c.Format < newest {
+		n.config.Logger.Warn("the features of the newest data format are off: run payhub cluster raise-format once no rollback is planned",
+			"format", c.Format, "newest", newest)
+	}
+}
+
 // raiseAlone is Change for a node that is a cluster of its own: there is nobody to ask.
 func (n *Node) raiseAlone(dryRun bool) (p Planned, err error) {
 	at := time.Now().UnixMilli()

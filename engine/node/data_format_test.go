@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/payhub/payhub/engine/backup"
 	"github.com/payhub/payhub/engine/cluster/link"
 	"github.com/payhub/payhub/engine/cluster/placement"
 	"github.com/payhub/payhub/engine/dataformat"
@@ -149,6 +150,43 @@ func TestANodeAloneRaisesAnOldDataFormatAsItOpens(t *testing.T) {
 	if format := w.node(0).configuration().Format; format != dataformat.Known().Newest || w.node(0).Ready() != nil {
 		t.Errorf("it writes format %d; ready: %v", format, w.node(0).Ready())
 	}
+}
+
+func TestTheFormatOfTheLastReleaseOutlastsAStartAndARestore(t *testing.T) {
+	store, data := backup.Folder(filepath.Join(t.TempDir(), "store")), t.TempDir()
+	expect := func(n *Node, want int) {
+		t.Helper()
+		if got := n.Configuration().Format; got != want {
+			t.Errorf("the node writes data format %d, want %d", got, want)
+		}
+	}
+	restored := func(id int64) *Node {
+		target := backup.Target{Data: t.TempDir(), Size: 1, Factor: 1}
+		restore(t, store, id, target)
+		return alone(t, target.Data, 1, store)
+	}
+	// A note without a format is one that the last release has written.
+	const note = `{"format":1,"clusterSize":1,"replicationFactor":1,"partitions":1,"messagePartitions":1,"configurationVersion":1}`
+	if err := os.WriteFile(filepath.Join(data, backup.NoteName), []byte(note), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	close1(t, alone(t, data, 1, store))
+	n := alone(t, data, 1, store)
+	expect(n, dataformat.OldestWritten)
+	backUp(t, n, 7)
+	close1(t, n)
+
+	n = restored(7)
+	expect(n, dataformat.OldestWritten)
+	if _, err := n.Change(t.Context(), Wish{RaiseFormat: true}, false); err != nil {
+		t.Error(err)
+	}
+	backUp(t, n, 8)
+	close1(t, n)
+
+	n = restored(8)
+	expect(n, dataformat.Known().Newest)
+	close1(t, n)
 }
 
 func TestAGatewayWaitsForTheRaiseOfAnOldDataFormat(t *testing.T) {

@@ -10,7 +10,6 @@ import (
 
 	"github.com/payhub/payhub/engine/cluster/gossip"
 	"github.com/payhub/payhub/engine/cluster/placement"
-	"github.com/payhub/payhub/engine/dataformat"
 )
 
 const (
@@ -56,7 +55,7 @@ func (n *Node) standing(context.Context, string, []byte) ([]byte, error) {
 }
 
 func (n *Node) settings() settings {
-	return settings{n.config.Cluster.Size, n.config.Cluster.Partitions, n.config.Cluster.Factor, dataformat.Known().Newest, n.restoredFrom()}
+	return settings{n.config.Cluster.Size, n.config.Cluster.Partitions, n.config.Cluster.Factor, n.firstFormat(), n.restoredFrom()}
 }
 
 // self is this node as a member.

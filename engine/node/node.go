@@ -175,6 +175,7 @@ func (n *Node) start(ctx context.Context) (err error) {
 			return err
 		}
 	}
+	n.logPendingRaise()
 	var later *joinsLaterError
 	known := n.configuration()
 	err = n.reconcile()

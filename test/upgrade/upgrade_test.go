@@ -37,7 +37,7 @@ func testArchive(t *testing.T, format int) {
 	tests := map[string]func(*hub, contents){
 		"finishes": func(h *hub, c contents) {
 			h.start(auditing...)
-			h.expectRaised()
+			h.expectFormatOf(format)
 			h.finishAll(c)
 			h.checkUpgradedFlows()
 			if format >= legsFormat {
@@ -53,7 +53,7 @@ func testArchive(t *testing.T, format int) {
 			h.run("backup", "restore", "--from", "backups", "--backup", "1", "--data", "restored", "--old-data", "data")
 			h.run("operations", "rebuild", "audit", "--data", "data", "--from", "backups", "--backup", "1", "--store", "restored/operations.db")
 			h.start("--data", "restored")
-			h.expectRaised()
+			h.expectFormatOf(format)
 			listed := `"state":"COMMITTED"`
 			if format >= legsFormat { // The recorded stream has the default filter, which leaves the journals out.
 				listed = "lacks this payment's journal"
@@ -72,13 +72,13 @@ func testArchive(t *testing.T, format int) {
 		tests["finishes the services' work"] = func(h *hub, c contents) { h.finishServices(c.Services) }
 	}
 	if format >= bankFormat {
-		tests["finishes a submission"] = func(h *hub, c contents) { h.finishSubmission(c.Bank, h.expectRaised) }
+		tests["finishes a submission"] = func(h *hub, c contents) { h.finishSubmission(c.Bank, func() { h.expectFormatOf(format) }) }
 		tests["is restored from its archive"] = func(h *hub, c contents) {
 			h.restoreFromArchive()
 			h.finishSubmission(c.Bank, h.recover)
 		}
 		tests["is restored from an archive that both versions have written"] = func(h *hub, c contents) {
-			h.finishSubmission(c.Bank, h.expectRaised)
+			h.finishSubmission(c.Bank, func() { h.expectFormatOf(format) })
 			h.stopArchived()
 			h.loseStore() // A running hub deletes the savepoint of an old backup.
 			h.restoreFromArchive()
@@ -88,7 +88,7 @@ func testArchive(t *testing.T, format int) {
 		}
 	}
 	if format >= lineageFormat {
-		tests["finishes the lineages"] = func(h *hub, c contents) { h.finishLineage(c.Lineage, h.expectRaised) }
+		tests["finishes the lineages"] = func(h *hub, c contents) { h.finishLineage(c.Lineage, func() { h.expectFormatOf(format) }) }
 		tests["is restored from a chain of backups"] = func(h *hub, c contents) { h.restoreFromChain(c.Lineage) }
 	}
 	if format >= grantsFormat {
@@ -110,9 +110,13 @@ func (h *hub) format() int {
 	return format
 }
 
-// expectRaised checks that the node writes the newest data format, although no operator has raised it.
-func (h *hub) expectRaised() {
-	if got, want := h.format(), dataformat.Known().Newest; got != want {
+// expectFormatOf checks that the node has raised a data format that it does not write, and has kept any other for a rollback.
+func (h *hub) expectFormatOf(release int) {
+	want := release
+	if release < dataformat.OldestWritten {
+		want = dataformat.Known().Newest
+	}
+	if got := h.format(); got != want {
 		h.t.Errorf("the hub writes data format %d, want %d", got, want)
 	}
 }
