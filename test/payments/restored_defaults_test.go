@@ -1,6 +1,7 @@
 package payments_test
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -72,6 +73,15 @@ func TestAStoredTenantIsNotRestoredWithEmptyBooks(t *testing.T) {
 		books, kept := filepath.Join(data, "ledger-redbank.db"), filepath.Join(data, "kept.db")
 		if err := os.Rename(books, kept); err != nil {
 			t.Fatal(err)
+		}
+		node := filepath.Join(t.TempDir(), "payhub.yaml") // It lacks the tenant, which only the stored settings have.
+		text := fmt.Sprintf("engine: {data: %q}\noperations: {store: sqlite}\nhub: {tenants: [greenbank]}", p.Data)
+		if err := errors.Join(os.WriteFile(node, []byte(text), 0o600), os.Remove(filepath.Join(p.Data, "ledger-redbank.db"))); err != nil {
+			t.Fatal(err)
+		}
+		r := dev.Run(t, nil, "backup", "restore", "--from", d.backups, "--backup", "7", "--config", node, "--replace", "--dry-run")
+		if r.Code == 0 || !strings.Contains(r.Err, "ledger-redbank.db (put back") {
+			t.Errorf("the check before a restore: %+v", r)
 		}
 		p = dev.Start(t, data)
 		testkit.Contains(t, "ledger-redbank.db (put back", p.Log)

@@ -86,12 +86,16 @@ func (f *follower) checkStoredLedgers(ctx context.Context, next *config.Loaded) 
 	return nil
 }
 
-// CheckLedgers returns an error if a restored node would not start for lack of a ledger.
+// CheckLedgers returns an error if a restored node would not start, or not pay, for lack of a ledger.
 func CheckLedgers(ctx context.Context, c *config.Loaded) error {
 	if !c.HasRole("connectors") {
 		return nil
 	}
-	if err := missingLedgers(ctx, c, c.Hub.Tenants); err != nil {
+	stored, err := storedTenants(ctx, c)
+	if err != nil {
+		return fmt.Errorf("the settings of payhub config apply: %w", err)
+	}
+	if err := missingLedgers(ctx, c, slices.Concat(c.Hub.Tenants, stored)); err != nil {
 		return fmt.Errorf("%w (%s)", err, ledgerHint)
 	}
 	return nil
@@ -117,6 +121,7 @@ func missingLedgers(ctx context.Context, c *config.Loaded, tenants []config.Tena
 	if len(missing) == 0 {
 		return nil
 	}
+	missing = slices.Compact(slices.Sorted(slices.Values(missing)))
 	return errors.New("a backup has no ledgers, and the restored node lacks " + strings.Join(missing, ", "))
 }
 
