@@ -106,13 +106,10 @@ func startBucket(t *testing.T) string {
 	return "s3://backups/payhub?region=eu-west-1&endpoint=" + server.URL
 }
 
-// restoreLostData deletes the data folders of the stopped nodes, and follows the backup guide.
+// restoreLostData deletes the data folders of the stopped nodes, and follows the backup guide. The books may be busy, and are not read.
 func (s *site) restoreLostData(steps procedure) (completeUntil time.Time) {
 	s.sh("", "rm -r data/node-*")
-	completeUntil = s.restore(steps)
-	s.start()
-	s.recoverPayments(steps)
-	return completeUntil
+	return s.completeUntil(s.restore(steps, "--reconcile="))
 }
 
 // A node is killed, a node is frozen and PostgreSQL is stopped, in an order that the seed decides. Places have faults meanwhile.
@@ -174,8 +171,10 @@ func TestABadDayOnThreeNodes(t *testing.T) {
 		restore()
 	}
 	// Cobalt's slow Fineract would take a minute to reconcile.
-	const accepted = "reconciliation"
-	s.check(steps, accepted, badday.Amber, badday.Jade)
+	for _, tenant := range []string{badday.Amber, badday.Jade} {
+		s.until("users/operator", "payhub reconcile --tenant "+tenant+" --date "+time.Now().UTC().Format(time.DateOnly), "CLEAN")
+	}
+	s.check(steps, "reconciliation")
 	s.addNode()
 	if logs := s.sh("", "cat "+s.bin+"/*.log node-*/payhub.yaml"); strings.Contains(logs, "canary") {
 		t.Error("the database's password is in a log or a configuration file")

@@ -36,11 +36,11 @@ func TestRandomChoresEndInARestore(t *testing.T) {
 	s.openAccounts()
 	s.backUp()
 
-	type chore struct {
+	type task struct {
 		name string
 		do   func()
 	}
-	chores := []chore{
+	chores := []task{
 		{"add a node", s.grow},
 		{"replace a node", s.replace},
 		{"remove a node", s.shrink},
@@ -50,7 +50,7 @@ func TestRandomChoresEndInARestore(t *testing.T) {
 		{"restore", s.loseAndRestore},
 	}
 	s.random.Shuffle(len(chores), func(i, j int) { chores[i], chores[j] = chores[j], chores[i] })
-	for _, c := range append(chores, chore{"the last restore", s.loseAndRestore}) {
+	for _, c := range append(chores, task{"the last restore", s.loseAndRestore}) {
 		key := strings.ReplaceAll(c.name, " ", "-")
 		s.payments[key] = s.pay(key)
 		timed(t, c.name, c.do)
@@ -62,7 +62,12 @@ func TestRandomChoresEndInARestore(t *testing.T) {
 			s.sh("", fmt.Sprintf("mv node-%d removed", id))
 		}
 	}
-	s.until("users/admin", "./verify-audit.sh", "complete")
+	verify := "./verify-audit.sh" // The last release's script lists the first three nodes.
+	s.sh("", "sed -i '/--management-address/d' verify-audit.sh")
+	for _, id := range s.members {
+		verify += " --management-address " + s.address(id, 2)
+	}
+	s.until("users/admin", verify, "complete")
 	withNodesKeys := fmt.Sprintf("payhub audit verify --config node-%d/payhub.yaml --exporter audit streams/node-*", s.members[0])
 	s.until("users/admin", withNodesKeys, "complete")
 }
@@ -93,11 +98,9 @@ func (s *agedSite) stop(ids ...int) {
 	}
 }
 
-func (s *agedSite) restartInTurn() {
-	for _, id := range s.members {
-		s.stop(id)
-		s.startMembers()
-	}
+// roll takes no backup, and works with two replicas too.
+func (s *agedSite) roll(command string) {
+	s.lead(chore{as: "users/admin", script: s.withFlags("payhub cluster "+command+" .", "--accept no-backup,downtime")})
 }
 
 // change runs a command of payhub cluster, in which NEW is a further node and OLD a random member.
@@ -140,7 +143,7 @@ func (s *agedSite) shrink() {
 
 func (s *agedSite) rotateAuditKey() {
 	s.sh("users/admin", "payhub rotate audit-key .")
-	s.restartInTurn()
+	s.roll("restart")
 }
 
 func (s *agedSite) upgrade() {
@@ -149,7 +152,7 @@ func (s *agedSite) upgrade() {
 	}
 	s.isUpgraded = true
 	s.install(dev.Binary(s.t))
-	s.restartInTurn()
+	s.roll("upgrade")
 	s.until("users/admin", "payhub cluster raise-format", "")
 	s.sh("", "payhub init . --update")
 }
@@ -160,7 +163,5 @@ func (s *agedSite) loseAndRestore() {
 	steps := readProcedure(s.t)
 	s.stop(s.members...)
 	s.sh("", "rm -r data/node-*")
-	s.restore(steps)
-	s.startMembers()
-	s.recoverPayments(steps)
+	s.restore(steps, "")
 }

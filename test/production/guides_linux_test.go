@@ -2,10 +2,8 @@ package production
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
-	"syscall"
 	"testing"
 	"time"
 
@@ -49,8 +47,6 @@ func (c *chores) commands(guide, heading string) string {
 	return readCommands(c.t, guide, heading, 1)[0]
 }
 
-var approval = regexp.MustCompile(`payhub action approve (` + uuid.String() + `)`)
-
 // request runs each line as a user, and has the approver approve what it requests.
 func (c *chores) request(as, lines string) (outputs []string) {
 	c.t.Helper()
@@ -74,7 +70,7 @@ func (c *chores) setUp() {
 }
 
 // underTraffic pays before, during and after a chore. It repeats a failed request under its key, and returns those failures.
-func (c *chores) underTraffic(chore func()) (failures []error) {
+func (c *chores) underTraffic(do func()) (failures []error) {
 	pay := func() error {
 		command := strings.Replace(createPayment, "1.00", "0.01", 1) + fmt.Sprint("cent-", c.cents)
 		_, err := c.try("tenants/greenbank", c.via(c.cents%len(c.nodes))+command)
@@ -99,7 +95,7 @@ func (c *chores) underTraffic(chore func()) (failures []error) {
 				}
 			}
 		}()
-		chore()
+		do()
 	}()
 	for range c.nodes {
 		testkit.Succeeds(c.t, "a payment after the chore", pay)
@@ -171,17 +167,19 @@ func (c *chores) rotateAuditKey() {
 	var before string
 	c.underTraffic(func() {
 		before = c.until("", pseudonyms, "masked-")
-		c.sh(admin, c.commands("rotate", "The audit key"))
+		rotate, restart, _ := strings.Cut(c.commands("rotate", "The audit key"), "\n")
+		c.sh(admin, rotate)
 		c.until(admin, "payhub doctor || true", "no longer has the key")
-		for id, node := range c.nodes {
-			must(c.t, node.Process.Signal(syscall.SIGTERM))
-			c.awaitExit(id)
-			c.nodes[id] = nil
-			c.start()
-			if id == 0 {
-				c.until(admin, "payhub doctor || true", "different keys as audit.key")
-			}
-		}
+		restarts := 0
+		c.lead(chore{
+			as: admin, script: c.withFlags(restart, "--distribute"), killAt: []string{"[4/6]"},
+			around: func(_ int, supervise func()) {
+				if restarts++; restarts == 2 {
+					c.until(admin, "payhub doctor || true", "different keys as audit.key")
+				}
+				supervise()
+			},
+		})
 	})
 	c.expectBooks()
 	if after := c.until("", pseudonyms, "masked-"); after != before {
@@ -203,10 +201,9 @@ func (c *chores) restoreToTheSameBooks() {
 	c.expectBooks()
 	c.killAll()
 	c.sh("", "rm -r "+c.bin+"/host-*/var/lib/payhub")
-	c.restore(steps)
-	c.start()
-	c.recoverPayments(steps)
+	// The first kill leaves the replay running on its machine.
+	c.expectReconciled(c.restore(steps, "", "verifying backup", "an approver must"), "greenbank", "bluebank")
 	c.expectBooks()
 	c.until(admin, "payhub backup list", "COMPLETED")
-	c.check(steps, "none", "greenbank")
+	c.check(steps, "none")
 }

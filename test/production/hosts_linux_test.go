@@ -65,6 +65,7 @@ func initHostedSite(t *testing.T, tap *wiretap) *hostedSite {
 	db := startPostgres(t)
 	s := &hostedSite{site: newSite(t, clientHost), hosts: hosts, payments: map[string]string{}}
 	s.makeMachines()
+	s.choreFlags = ""
 	// The hosts reach the database through its socket file, so a node that is cut off from the others can still write to it.
 	must(t, os.Chmod(db.dir, 0o711))
 	const command = "payhub init . --target systemd --hosts host-0,host-1,host-2 --tenants greenbank,bluebank --postgres '%s&host=%s'"
@@ -72,7 +73,7 @@ func initHostedSite(t *testing.T, tap *wiretap) *hostedSite {
 	must(t, db.exec(s.sh("", "cat schemas.sql")))
 	for id := range s.nodes {
 		s.management = append(s.management, fmt.Sprintf("host-%d:9600", id))
-		s.sh("", fmt.Sprintf("ssh host-%d $PWD/node-%[1]d/install.sh", id))
+		s.sh("", fmt.Sprintf("ssh host-%d $PWD/node-%[1]d/install.sh --no-start", id))
 	}
 	s.sh("", "ln -s /mnt/streams .")
 	must(t, os.WriteFile(filepath.Join(s.dir, "start.sh"), []byte("#!/bin/sh\nexec ssh host-$1 exec payhub-service\n"), 0o700))

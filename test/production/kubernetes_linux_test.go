@@ -30,6 +30,7 @@ type helmSite struct {
 func TestTheGuideForKubernetes(t *testing.T) {
 	testkit.Torture(t)
 	s := &helmSite{site: startKubernetes(t)}
+	s.cli, s.choreFlags = "payhub", ""
 	image := s.loadImages()
 	timed(t, "the installation", s.installRelease)
 	s.openAccounts()
@@ -51,7 +52,7 @@ func TestTheGuideForKubernetes(t *testing.T) {
 	s.payCent()
 
 	s.sh("", "kubectl delete namespace payments; kubectl create namespace payments")
-	if _, err := s.try("", "./restore.sh"); err == nil || !strings.Contains(err.Error(), "a restore needs the Secret") {
+	if _, err := s.try("", s.restoreCommand("")); err == nil || !strings.Contains(err.Error(), "a restore needs the Secret") {
 		t.Fatalf("a restore without the Secrets: %v", err)
 	}
 	s.sh("", "./create-secrets.sh")
@@ -63,12 +64,13 @@ func (s *helmSite) guide(heading string, count int) []string {
 	return readCommands(s.t, "kubernetes", heading, count)
 }
 
-// loadImages gives the machines the last release and this checkout, and returns the latter's values. IMAGE_ARCHIVE names a built image.
+// loadImages gives the machines the last release and this checkout, and returns the latter's values. IMAGE_ARCHIVE names a built image,
+// which must have the version of the test's binary.
 func (s *helmSite) loadImages() (values string) {
 	work, archive := filepath.Dir(s.dir), os.Getenv("IMAGE_ARCHIVE")
 	const script = `
 if [ -z "$ARCHIVE" ]; then
-	make dist PGO=off DIST="$WORK/dist"
+	make dist PGO=off DIST="$WORK/dist" VERSION="$("$CURRENT" version | awk 'NR == 1 { print $2 }')"
 	ARCHIVE=$(echo "$WORK"/dist/*.oci.tar)
 fi
 install -m 644 "$ARCHIVE" "$WORK/image.tar"
@@ -116,9 +118,9 @@ func (s *helmSite) awaitPods() {
 func (s *helmSite) upgrade(image string) {
 	s.sh(admin, `mv /mnt/payhub /mnt/bin/payhub; sed -i 's/tag: "released"/`+image+`/' values.yaml`)
 	s.sh(admin, s.guide("Upgrade", 1)[0])
-	s.sh(admin, readCommands(s.t, "upgrade", "Update the installation", 1)[0])
-	s.until(admin, readCommands(s.t, "upgrade", "Raise the data format", 1)[0], "")
-	s.until(admin, "payhub doctor", "no findings")
+	guide := readUpgradeGuide(s.t)
+	s.until(admin, guide.raise, "no findings")
+	s.sh(admin, guide.update)
 }
 
 func (s *helmSite) scale(nodes, block int) {
@@ -154,7 +156,7 @@ func (s *helmSite) rotate() {
 func (s *helmSite) failRestore() {
 	const pods = kubectl + "get pods --output 'jsonpath={.items[*].metadata.uid}'"
 	before := s.sh("", pods)
-	if _, err := s.try("", "./restore.sh --backup 7"); err == nil || !strings.Contains(err.Error(), "backup 7") {
+	if _, err := s.try("", s.restoreCommand("--backup 7")); err == nil || !strings.Contains(err.Error(), "backup 7") {
 		s.t.Fatalf("a restore from a backup that does not exist: %v", err)
 	}
 	if after := s.sh("", pods); after != before {
@@ -162,14 +164,14 @@ func (s *helmSite) failRestore() {
 	}
 }
 
+func (s *helmSite) restoreCommand(flags string) string {
+	return s.withFlags(readProcedure(s.t).lead, `--chart "$CHART" --force `+flags)
+}
+
 func (s *helmSite) restoreAll() {
-	steps := readProcedure(s.t)
-	s.sh("", "timeout 10m "+steps.script)
-	s.approveRecovery(steps)
+	out := s.lead(chore{script: s.restoreCommand(""), approve: readProcedure(s.t).approve})
 	s.expectBooks()
-	for _, tenant := range []string{"greenbank", "bluebank"} {
-		s.until(operator, "payhub reconcile --tenant "+tenant+" --date "+time.Now().UTC().Format(time.DateOnly), "CLEAN")
-	}
+	s.expectReconciled(out, "greenbank", "bluebank")
 	zones := s.sh("", "for machine in $("+kubectl+"get pods --output 'jsonpath={.items[*].spec.nodeName}'); do\n"+
 		`kubectl get node $machine --output 'jsonpath={.metadata.labels.topology\.kubernetes\.io/zone}{"\n"}'; done | sort | xargs`)
 	if zones != "a b c\n" {

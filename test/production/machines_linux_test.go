@@ -48,7 +48,8 @@ func (s *hostedSite) makeMachines() {
 			"etc/group":         "root:x:0:\npayhub:x:990:\n",
 			"etc/pam.d/runuser": "auth sufficient pam_rootok.so\nsession required pam_permit.so\n",
 			"var/lib/.keep":     "", "run/bin/payhub": "", "mount": shell + mountMachine,
-			"run/bin/sudo": shell + `exec "$@"`, "run/bin/systemctl": shell, "run/bin/payhub-service": shell + mockService,
+			"run/bin/sudo": shell + `exec "$@"`, "run/bin/payhub-service": shell + mockService,
+			"run/bin/systemctl": shell + fmt.Sprintf("case $1 in start | stop | restart) exec %s/supervise $1 %d ;; esac", s.bin, id),
 		} {
 			write(filepath.Join(root, name), content)
 		}

@@ -15,11 +15,34 @@ import (
 )
 
 // procedure has the commands of the section Restore in the backup guide, in the order of its steps.
-type procedure struct{ script, requestRecovery, approveRecovery, check, replay, restoreNode string }
+type procedure struct{ lead, approve, verify, replay, restoreNode string }
 
 func readProcedure(t *testing.T) procedure {
-	blocks := readCommands(t, "backup", "Restore", 6)
-	return procedure{blocks[0], blocks[1], blocks[2], blocks[3], blocks[4], blocks[5]}
+	blocks := readCommands(t, "backup", "Restore", 5)
+	return procedure{blocks[0], blocks[1], blocks[2], blocks[3], blocks[4]}
+}
+
+// upgradeGuide has the commands of the guide to upgrades.
+type upgradeGuide struct{ roll, raise, update, restart string }
+
+func readUpgradeGuide(t *testing.T) upgradeGuide {
+	block := func(heading string) string { return readCommands(t, "upgrade", heading, 1)[0] }
+	return upgradeGuide{block("Rolling upgrade"), block("Raise the data format"), block("Update the installation"), block("Restart")}
+}
+
+// The other tests run these blocks, and need no further command for a chore.
+func TestAChoreTakesFewCommands(t *testing.T) {
+	restore, upgrade := readProcedure(t), readUpgradeGuide(t)
+	quoted, separator := regexp.MustCompile(`'[^'\n]*'\n|"[^"]*"`), regexp.MustCompile(`[\n;|&]+`)
+	for commands, limit := range map[string]int{
+		restore.lead + restore.approve + restore.verify:                 6,
+		upgrade.roll + upgrade.raise + upgrade.update + upgrade.restart: 10,
+	} {
+		keepEnd := func(text string) string { return strings.Repeat("\n", strings.Count(text, "\n")) }
+		if count := len(separator.FindAllString(quoted.ReplaceAllStringFunc(commands, keepEnd), -1)); count > limit {
+			t.Errorf("%d commands, want at most %d:\n%s", count, limit, commands)
+		}
+	}
 }
 
 // readCommands returns the blocks of commands in a section of an operating guide.
@@ -52,44 +75,46 @@ func (s *site) backUp() {
 	s.until("users/admin", "payhub backup create -o json", "COMPLETED")
 }
 
-var timestamp = regexp.MustCompile(`\d{4}-\d\d-\d\dT[\d:.]+Z`)
+var replayedUntil = regexp.MustCompile(`(?m)^\d+ +\d+ +\d+ +(\d{4}-\S+Z)$`)
 
-// restore runs the guide's script while the nodes are down, and returns the time up to which nothing is lost.
-func (s *site) restore(steps procedure) (completeUntil time.Time) {
+// restore follows the guide up to its last step, and checks that the audit stream has the recovery and its approval. It returns the
+// command's output.
+func (s *site) restore(steps procedure, flags string, killAt ...string) string {
 	s.t.Helper()
-	plan := s.sh("", steps.script)
-	s.t.Log("\n" + plan)
-	completeUntil, err := time.Parse(time.RFC3339, slices.Min(timestamp.FindAllString(plan, -1)))
-	must(s.t, err)
-	return completeUntil
-}
-
-// recoverPayments requests and approves the recovery, and checks that the audit stream has both requests.
-func (s *site) recoverPayments(steps procedure) {
-	s.t.Helper()
-	action := s.approveRecovery(steps)
-	for _, path := range []string{"/api/v1/recovery", action + "/approve"} {
+	out := s.lead(chore{script: s.withFlags(steps.lead, flags), killAt: killAt, approve: steps.approve})
+	if !strings.Contains(out, "the restored work continues") {
+		s.t.Errorf("the restore has not recovered:\n%s", out)
+	}
+	for _, path := range []string{"/api/v1/recovery", approval.FindStringSubmatch(out)[1] + "/approve"} {
 		s.until("", "grep -rh "+path+" streams/*/audit-*", `"who"`)
 	}
+	return out
 }
 
-func (s *site) approveRecovery(steps procedure) (action string) {
+// completeUntil returns the time up to which a restore has lost nothing.
+func (s *site) completeUntil(output string) time.Time {
+	var ends []string
+	for _, row := range replayedUntil.FindAllStringSubmatch(output, -1) {
+		ends = append(ends, row[1])
+	}
+	until, err := time.Parse(time.RFC3339, slices.Min(ends))
+	must(s.t, err)
+	return until
+}
+
+func (s *site) expectReconciled(output string, tenants ...string) {
 	s.t.Helper()
-	requested := strings.Fields(s.until("", steps.requestRecovery, "payhub action approve"))
-	action = requested[len(requested)-1]
-	s.sh("", "ACTION="+action+"\n"+steps.approveRecovery)
-	s.until("users/operator", "payhub action show "+action, "the restored work continues")
-	return action
+	for _, tenant := range tenants {
+		if !regexp.MustCompile(tenant + ` \S+ \(UTC\): CLEAN`).MatchString(output) {
+			s.t.Errorf("%s is not reconciled:\n%s", tenant, output)
+		}
+	}
 }
 
 // check follows the guide's last step. The doctor accepts the findings of the given checks.
-func (s *site) check(steps procedure, accepted string, tenants ...string) {
+func (s *site) check(steps procedure, accepted string) {
 	s.t.Helper()
-	check := strings.Replace(steps.check, "payhub doctor", "payhub doctor --accept "+accepted, 1)
-	for _, tenant := range tenants {
-		variables := fmt.Sprintf("TENANT=%s DAY=%s\n", tenant, time.Now().UTC().Format(time.DateOnly))
-		s.until("", variables+check, "CLEAN")
-	}
+	s.until("", steps.verify+"payhub doctor --accept "+accepted, "complete")
 }
 
 // expectPaidOnce checks that the payments exist once, in the lists and in the books.
@@ -140,10 +165,10 @@ func TestOneNodeIsRestoredWithItsFiles(t *testing.T) {
 	s.sh("", "mv ledger-bluebank.db data/node-0")
 
 	s.start()
-	s.recoverPayments(steps)
+	s.expectReconciled(s.restore(steps, ""), "greenbank", "bluebank") // It finds the data restored, and goes on from there.
 	s.expectPaidOnce(payments)
 	s.until("users/admin", "payhub doctor || true", "differs in bluebank.fees.maxPercent")
-	s.check(steps, "replication,settings", "greenbank", "bluebank")
+	s.check(steps, "replication,settings")
 	s.until("users/operator", "payhub config history", "lower fees") // An administrator gets reasons masked.
 }
 

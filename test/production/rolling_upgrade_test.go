@@ -2,13 +2,16 @@ package production
 
 import (
 	"bytes"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"syscall"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
+	"github.com/payhub/payhub/engine/dataformat"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/test/badday"
 	"github.com/payhub/payhub/test/payments/dev"
@@ -37,6 +40,17 @@ func (s *site) install(binary string) {
 	must(s.t, os.Symlink(binary, link))
 }
 
+// knownFlags leaves out of a node's flags what the changelog says to add only with that node's upgrade.
+func (s *site) knownFlags(id int) []string {
+	flags := slices.Clone(s.flags[id])
+	if installed, _ := os.Readlink(filepath.Join(s.bin, "payhub")); installed != dev.Binary(s.t) {
+		for i := range flags {
+			flags[i] = strings.Replace(flags[i], "unsigned: true, ", "", 1)
+		}
+	}
+	return flags
+}
+
 // awaitExit accepts one failure: the release exits with 1 if a call to a slow place outlasts its drain timeout.
 func (s *site) awaitExit(id int) {
 	err := s.nodes[id].Wait()
@@ -46,27 +60,44 @@ func (s *site) awaitExit(id int) {
 	}
 }
 
-// Both versions serve the same payments for a while, and any new data format is raised with payments open.
+// Both versions serve the same payments for a while, and the new data format is raised with payments open. The site has turned a rule
+// off, so the changelog demands an edit. The leading command is killed once.
 func TestARollingUpgradeFromTheLastRelease(t *testing.T) {
 	testkit.Torture(t)
 	const pause = 12 * time.Second
-	world := badday.NewWorld(t)
+	world, guide := badday.NewWorld(t), readUpgradeGuide(t)
 	s, b := startInWorld(t, world, releasedBinary(t), "")
+	s.sh("", "sed -i 's/likeCamunda: true/likeCamunda: false/' node-*/payhub.yaml")
+	s.mock("editor", `sed -i 's/likeCamunda: false/likeCamunda: true/' "$@"`)
+	s.mock("sudo", "ln -sf "+dev.Binary(t)+" "+s.bin+"/payhub") // All nodes share this machine and its program.
+	s.mock("scp", fmt.Sprint("sleep ", pause.Seconds()))
+	s.mock("ssh", "")
 	day := world.Begin(b, testkit.Seed(t))
 	day.Traffic(130, 8*pause)
-	s.install(dev.Binary(t))
-	for id, node := range s.nodes {
-		time.Sleep(pause)
-		day.Disruption("a node is upgraded", func() {
-			b.down[id].Store(true)
-			must(t, node.Process.Signal(syscall.SIGTERM))
-			s.awaitExit(id)
-			s.nodes[id] = nil
-			s.start()
-			b.down[id].Store(false)
-		})
+
+	commands := slices.Collect(strings.Lines(guide.roll))
+	s.sh("", commands[0])
+	if _, err := s.try("", commands[1]); err == nil || !strings.Contains(err.Error(), "connectors.http.likeCamunda") {
+		t.Fatalf("the line to change is not named: %v", err)
+	}
+	s.sh("", commands[2])
+	out := s.lead(chore{
+		script: s.withFlags(strings.Join(commands[3:], ""), ""), killAt: []string{"[4/6]"},
+		around: func(id int, supervise func()) {
+			day.Disruption("a node is upgraded", func() {
+				b.down[id].Store(true)
+				supervise()
+				s.start()
+				b.down[id].Store(false)
+			})
+		},
+	})
+	if restarts := strings.Count(out, "supervisor: restart"); restarts != len(s.nodes) || !strings.Contains(out, "raise-format") {
+		t.Errorf("%d restarts, or no word of the raise", restarts)
 	}
 	time.Sleep(pause)
-	s.until("users/admin", "payhub cluster raise-format --management-address "+s.management[0], "")
+	s.sh("users/admin", strings.Replace(guide.raise, "payhub doctor", "payhub doctor >doctor.txt || true", 1)+guide.update)
+	s.until("users/admin", "payhub cluster status", fmt.Sprintf("data format %d\n", dataformat.Known().Newest))
+	t.Log(s.sh("", "cat doctor.txt"))
 	day.End().Expect(t)
 }

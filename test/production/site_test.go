@@ -48,6 +48,8 @@ type site struct {
 	flags [][]string
 	// enter precedes every command line, to run it in another network namespace.
 	enter []string
+	// cli is the program that leads a chore, and choreFlags are the flags that the target needs for it.
+	cli, choreFlags string
 }
 
 const portsPerNode = 5
@@ -83,6 +85,8 @@ func initTenants(s *site, tenants, flags string) *site {
 func newSite(t *testing.T, nodes int) *site {
 	s := &site{t: t, dir: t.TempDir(), bin: t.TempDir(), nodes: make([]*exec.Cmd, nodes), flags: make([][]string, nodes)}
 	must(t, os.Symlink(dev.Binary(t), filepath.Join(s.bin, "payhub")))
+	s.cli, s.choreFlags = dev.Binary(t), "--command 'supervise $VERB $NODE'"
+	s.mock("supervise", mockSupervisor)
 	t.Cleanup(func() {
 		s.killAll()
 		for id := range nodes {
@@ -105,12 +109,17 @@ func (s *site) command(program string, args ...string) *exec.Cmd {
 	return c
 }
 
-// try runs a script in the installation's folder with the environment of a user or tenant, such as users/admin. Its error has all output.
-func (s *site) try(as, script string) (string, error) {
+// script returns a script that runs in the installation's folder with the environment of a user or tenant, such as users/admin.
+func (s *site) script(as, script string) *exec.Cmd {
 	if as != "" {
 		script = ". ./" + as + ".env\n" + script
 	}
-	c := s.command("bash", "-euo", "pipefail", "-c", script)
+	return s.command("bash", "-euo", "pipefail", "-c", script)
+}
+
+// try runs a script. Its error has all output.
+func (s *site) try(as, script string) (string, error) {
+	c := s.script(as, script)
 	var stderr strings.Builder
 	c.Stderr = &stderr
 	out, err := c.Output()
@@ -160,7 +169,7 @@ func (s *site) launch(id int) {
 	s.t.Helper()
 	log, err := os.OpenFile(s.log(id), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
 	must(s.t, err)
-	s.nodes[id] = s.command("./start.sh", append([]string{fmt.Sprint(id)}, s.flags[id]...)...)
+	s.nodes[id] = s.command("./start.sh", append([]string{fmt.Sprint(id)}, s.knownFlags(id)...)...)
 	s.nodes[id].Stderr = log
 	must(s.t, errors.Join(s.nodes[id].Start(), log.Close()))
 }

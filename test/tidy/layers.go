@@ -170,6 +170,7 @@ var layers = []layer{
 	cliPackage("develop", "kit", "payments", "flowtest", "scaffold"),
 	cliPackage("nodes", "kit", "develop", "install"),
 	cliPackage("backups", "kit", "nodes"),
+	cliPackage("chores", "kit", "backups", "install", "nodes", "payments"),
 	{"internal/sim", belowHub},
 	{"internal/testkit", slices.Concat(belowHub, []string{"engine/export", "exporter/audit", "hub", "internal/ops", "internal/sim"})},
 	{"cmd", []string{everything}},

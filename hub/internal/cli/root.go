@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/payhub/payhub/hub/internal/cli/backups"
+	"github.com/payhub/payhub/hub/internal/cli/chores"
 	"github.com/payhub/payhub/hub/internal/cli/develop"
 	"github.com/payhub/payhub/hub/internal/cli/instances"
 	"github.com/payhub/payhub/hub/internal/cli/kit"
@@ -101,11 +102,11 @@ func addCommands(root *cobra.Command, a *kit.App) {
 		develop.SimCommand(a),
 	)
 	root.AddCommand(
-		nodes.APIKeyCommand(a), nodes.ClusterCommand(a), nodes.ConfigCommand(a), nodes.DevCommand(a), nodes.DoctorCommand(a),
+		nodes.APIKeyCommand(a), nodes.ConfigCommand(a), nodes.DevCommand(a), nodes.DoctorCommand(a),
 		nodes.ExporterCommand(a), nodes.HealthCommand(a), nodes.InitCommand(a), nodes.LoginCommand(a), nodes.LogoutCommand(a),
 		nodes.MojaloopCommand(a), nodes.RebalanceCommand(a), nodes.RotateCommand(a), nodes.ServerCommand(a), nodes.TopologyCommand(a),
 	)
 	root.AddCommand(
-		backups.AuditCommand(a), backups.BackupCommand(a), backups.OperationsCommand(a),
+		backups.AuditCommand(a), backups.BackupCommand(a), backups.OperationsCommand(a), nodes.ClusterCommand(a, chores.Commands(a)...),
 	)
 }

@@ -80,7 +80,7 @@ func (x examiner) examine(ctx context.Context, cluster *backoffice.Cluster) back
 			})
 		}
 	}
-	diagnosis := backoffice.Diagnosis{NodeID: x.Engine.NodeID, Findings: []backoffice.DoctorFinding{}}
+	diagnosis := backoffice.Diagnosis{NodeID: x.Engine.NodeID, Findings: []backoffice.DoctorFinding{}, Restore: restoreStatus(f)}
 	for _, finding := range doctor.Examine(f) {
 		diagnosis.Findings = append(diagnosis.Findings, backoffice.DoctorFinding(finding))
 	}
@@ -117,6 +117,7 @@ func (x examiner) readLearned(ctx context.Context, f *doctor.Facts) error {
 func (x examiner) readRestore(ctx context.Context, f *doctor.Facts) error {
 	last, err := restored.Last(ctx, x.Client)
 	f.AwaitsRecovery, f.HasOtherLog = last.AwaitsRecovery && !isPlainEngine(ctx, x.node, x.Client), last.OtherLog.Active
+	f.BackupAt, f.RestoredAt = last.BackupAt, last.At
 	return err
 }
 

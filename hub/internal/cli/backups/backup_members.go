@@ -15,7 +15,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/server/logarchive"
 )
 
-// printMembers prints the value for --members of backup restore. Scripts also use it to check the keys and stores before any change.
+// printMembers prints the value for --members of backup restore. A restore also uses it to check the keys and stores first.
 func (r *backupReplay) printMembers(c *cobra.Command) error {
 	if err := r.checkStores(c.Context()); err != nil {
 		return err

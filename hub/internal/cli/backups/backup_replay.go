@@ -23,6 +23,8 @@ import (
 const (
 	replayName    = "backup replay"
 	stillRunsHint = "shut the old cluster down, or rehearse with --drill"
+	// replayFolders is the pattern of the work folders.
+	replayFolders = "payhub-replay-*"
 )
 
 type backupReplay struct {
@@ -113,7 +115,7 @@ func (r *backupReplay) run(c *cobra.Command) error {
 	if err != nil {
 		return kit.Failed(replayName, err.Error(), "payhub backup list --from STORE prints the backups")
 	}
-	work, err := os.MkdirTemp(r.work, "payhub-replay-")
+	work, err := os.MkdirTemp(r.work, replayFolders)
 	if err != nil {
 		return kit.Usage(replayName, "--work: "+err.Error(), "")
 	}

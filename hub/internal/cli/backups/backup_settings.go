@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/payhub/payhub/hub/internal/cli/kit"
 	"github.com/payhub/payhub/hub/internal/config"
 )
 
@@ -15,6 +16,7 @@ func (b *backupClient) withNodeSettings(c *cobra.Command) *cobra.Command {
 	var file string
 	flags := c.Flags()
 	flags.StringVar(&file, "config", "", "a node's configuration file, for the stores, the data folder and the shape of the cluster")
+	isRehearsal := func() bool { return flags.Changed("drill") || flags.Changed("to") }
 	c.PreRunE = func(*cobra.Command, []string) error {
 		if file != "" {
 			loaded, err := b.App.LoadConfig(c, file, nil)
@@ -22,8 +24,7 @@ func (b *backupClient) withNodeSettings(c *cobra.Command) *cobra.Command {
 				return err
 			}
 			b.settings = loaded
-			isRehearsal := flags.Changed("drill") || flags.Changed("to")
-			for name, value := range restoreFlags(&loaded.Config, isRehearsal) {
+			for name, value := range restoreFlags(&loaded.Config, isRehearsal()) {
 				if flag := flags.Lookup(name); flag != nil && !flag.Changed {
 					_ = flag.Value.Set(fmt.Sprint(value)) // Each value has the type of its flag.
 				}
@@ -31,6 +32,17 @@ func (b *backupClient) withNodeSettings(c *cobra.Command) *cobra.Command {
 		}
 		b.warnOfRoot(flags.Lookup("from").Value.String())
 		return nil
+	}
+	step := c.RunE
+	c.RunE = func(c *cobra.Command, args []string) error {
+		if b.settings != nil && !isRehearsal() {
+			unlock, err := b.lockSteps(c.Context(), b.settings.Engine.Data)
+			if err != nil {
+				return kit.Failed(kit.CommandName(c), err.Error(), "run this as the node's user")
+			}
+			defer unlock()
+		}
+		return step(c, args)
 	}
 	return c
 }

@@ -23,14 +23,15 @@ type Folder struct {
 	isSystemd bool
 }
 
-// settings are those that a rotation or an update depends on.
+// settings are those that a rotation or a chore depends on.
 type settings struct {
 	Engine struct {
 		NodeID        int      `yaml:"nodeId"`
 		ContactPoints []string `yaml:"initialContactPoints"`
+		Data          string
 	}
-	Exporters []struct{ ID, Dir string }
-	Gateway   struct {
+	HTTP, Management struct{ Listen string }
+	Gateway          struct {
 		Security struct {
 			Roles []struct{ Certificates []string }
 		}

@@ -71,7 +71,7 @@ func nodeIDs(dir string) (ids []int, err error) {
 	return ids, err
 }
 
-var installedOn = regexp.MustCompile(`# Installs node \d+\. Run it as root on \S+,`)
+var installedOn = regexp.MustCompile(`# Installs node \d+\. Run it as root on (\S+),`)
 
 func exists(dir, name string) bool {
 	_, err := os.Stat(filepath.Join(dir, name))

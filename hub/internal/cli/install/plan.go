@@ -239,7 +239,6 @@ func (p *plan) addTexts() error {
 		p.render("audit.yaml", "audit.yaml", map[string]any{"Plan": p, "Node": onThisMachine})
 	}
 	p.render("verify-audit.sh", "verify-audit.sh", p)
-	p.render("restore.sh", "restore.sh", p)
 	p.render("README.md", "README.md", p)
 	return nil
 }

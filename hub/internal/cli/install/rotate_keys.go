@@ -26,7 +26,7 @@ func (f *Folder) RotateAuditKey() (Rotation, error) {
 		}
 		files[path.Join(folder, auditKeyFile)] = private
 	}
-	return f.apply("audit-key", files, "Replace every copy of audit.pub, which a restore needs too. Then restart the nodes in turn.")
+	return f.apply("audit-key", files, "Replace every copy of audit.pub, which a restore needs too. Then run payhub cluster restart.")
 }
 
 // These comments mark the second key of a file, so that a step can be repeated but not skipped.

@@ -34,12 +34,12 @@ func (f *Folder) certificate(t *testing.T, name string) *x509.Certificate {
 // run runs a script of the installation. Each program that would leave this machine prints its arguments, unless mocks has its body.
 func (f *Folder) run(t *testing.T, mocks map[string]string, script string, args ...string) (string, error) {
 	bin := t.TempDir()
-	for _, name := range []string{"docker", "helm", "kubectl", "payhub", "ssh"} {
+	for _, name := range []string{"kubectl", "payhub", "ssh"} {
 		body := "#!/bin/sh\n" + mocks[name] + "\necho " + name + ` "$@"`
 		must(t, os.WriteFile(filepath.Join(bin, name), []byte(body), 0o700))
 	}
 	c := exec.Command(filepath.Join(f.dir, script), args...)
-	c.Env = []string{"PATH=" + bin + ":" + os.Getenv("PATH"), "CHART=chart"}
+	c.Env = []string{"PATH=" + bin + ":" + os.Getenv("PATH")}
 	out, err := c.CombinedOutput()
 	return string(out), err
 }

@@ -20,27 +20,24 @@ const (
 type Change struct {
 	State string `json:"state"`
 	File  string `json:"file"`
-	// Setting is empty for a whole file. One of the tenants has the same name for each of them, such as hub.tenants.reconciliation.
-	Setting string `json:"setting,omitempty"`
+	// A setting of the tenants has the same name for each of them, such as hub.tenants.reconciliation.
+	Setting string `json:"setting"`
 	Tenant  string `json:"tenant,omitempty"`
-	// Detail is the setting's value in JSON, or what happens to the file.
+	// Detail is the setting's value in JSON.
 	Detail string `json:"detail"`
 }
 
 // Update brings a [Folder] to what this release's payhub init writes. It adds settings, and changes or removes none.
 type Update struct {
 	Changes []Change `json:"changes"`
-	// Script sends the changed files to the nodes' machines. [Update.Apply] sets it for the target systemd.
-	Script string `json:"script,omitempty"`
 
 	folder *Folder
-	// nodeFiles are in the nodes' folders, and otherFiles beside those.
-	nodeFiles, otherFiles map[string][]byte
+	files  map[string][]byte
 }
 
 // PlanUpdate changes nothing. enable has the offered settings to apply.
 func (f *Folder) PlanUpdate(enable []string) (*Update, error) {
-	u := &Update{Changes: []Change{}, folder: f, nodeFiles: map[string][]byte{}, otherFiles: map[string][]byte{}}
+	u := &Update{Changes: []Change{}, folder: f, files: map[string][]byte{}}
 	usual, err := usualSettings()
 	if err != nil {
 		return nil, err
@@ -55,20 +52,15 @@ func (f *Folder) PlanUpdate(enable []string) (*Update, error) {
 			return nil, err
 		}
 	}
-	return u, u.planScripts()
+	return u, nil
 }
 
 // Apply writes the files. If it is interrupted, a new update has the changes that are left.
 func (u *Update) Apply() error {
-	for _, name := range slices.Sorted(maps.Keys(u.otherFiles)) {
-		if err := Replace(filepath.Join(u.folder.dir, name), u.otherFiles[name]); err != nil {
+	for _, name := range slices.Sorted(maps.Keys(u.files)) {
+		if err := Replace(filepath.Join(u.folder.dir, name), u.files[name]); err != nil {
 			return err
 		}
 	}
-	if len(u.nodeFiles) == 0 {
-		return nil
-	}
-	done, err := u.folder.apply("update", u.nodeFiles, "")
-	u.Script = done.Script
-	return err
+	return nil
 }

@@ -104,9 +104,9 @@ func missingFromTenants(tenants []any, usual map[string]any, list addition) (mis
 }
 
 func (u *Update) planSettings(node string, usual map[string]any, enable []string) error {
-	file, files, root := node+"/payhub.yaml", u.nodeFiles, addition{}
+	file, root := node+"/payhub.yaml", addition{}
 	if u.folder.namespace != "" {
-		file, files, root.path = "values.yaml", u.otherFiles, []any{"config"}
+		file, root.path = "values.yaml", []any{"config"}
 	}
 	text, err := u.folder.read(file)
 	if err != nil {
@@ -126,7 +126,7 @@ func (u *Update) planSettings(node string, usual map[string]any, enable []string
 		if slices.Contains(harmless, a.setting) || slices.ContainsFunc(enable, isRequested) {
 			change.State = Manual
 			if edited, ok := insert(text, a); ok {
-				text, files[file], change.State = edited, edited, Applied
+				text, u.files[file], change.State = edited, edited, Applied
 			}
 		}
 		u.Changes = append(u.Changes, change)

@@ -2,8 +2,6 @@ package install
 
 import (
 	"maps"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -20,7 +18,7 @@ func updated(t *testing.T, dir string, enable ...string) (lines []string) {
 	must(t, err)
 	must(t, u.Apply())
 	for _, c := range u.Changes {
-		lines = append(lines, c.State+" "+c.Setting+map[bool]string{true: c.File}[c.Setting == ""])
+		lines = append(lines, c.State+" "+c.Setting)
 	}
 	slices.Sort(lines)
 	return slices.Compact(lines)
@@ -40,17 +38,15 @@ func TestAnUpdateKeepsEditsAndAddsNoRuleUnasked(t *testing.T) {
 			o.FirstPort = 0
 		}
 		files := planned(t, o)
-		p := &plan{Options: o.withDefaults(), All: o.withDefaults().nodes(), made: Installation{Files: maps.Clone(files)}}
-		p.render("restore.sh", "released-restore.sh", p)
-		p.render("verify-audit.sh", "released-verify-audit.sh", p)
+		edited := maps.Clone(files)
 		settingsFile := map[bool]string{true: "values.yaml", false: "node-2/payhub.yaml"}[target == Helm]
-		p.made.Files[settingsFile] = []byte(earlier.Replace(string(files[settingsFile])))
-		must(t, Write(o.Dir, p.made.Files))
+		edited[settingsFile] = []byte(earlier.Replace(string(files[settingsFile])))
+		must(t, Write(o.Dir, edited))
 		f := &Folder{dir: o.Dir}
 
-		got := slices.DeleteFunc(updated(t, o.Dir), func(line string) bool { return line == "applied verify-audit.sh" })
+		got := updated(t, o.Dir)
 		offers := []string{"offered backup.thinAfter", "offered hub.tenants.reconciliation"}
-		applied := []string{"applied backup.incremental", "applied engine.commitDelay", "applied restore.sh"}
+		applied := []string{"applied backup.incremental", "applied engine.commitDelay"}
 		if want := append(applied, offers...); !slices.Equal(got, want) {
 			t.Errorf("%s: the changes are %q, want %q", target, got, want)
 		}
@@ -73,15 +69,8 @@ func TestAnUpdateKeepsEditsAndAddsNoRuleUnasked(t *testing.T) {
 	}
 }
 
-func TestAnUpdateLeavesAnEditedScript(t *testing.T) {
-	o := optionsFor(t, Local)
-	f := written(t, o)
-	script := f.text(t, "restore.sh")
-	must(t, os.WriteFile(filepath.Join(o.Dir, "restore.sh"), []byte("our own"), 0o700))
-	got := updated(t, o.Dir)
-	if !slices.Equal(got, []string{"manual restore.sh"}) || f.text(t, "restore.sh") != "our own" || f.text(t, "new-restore.sh") != script {
-		t.Errorf("the changes are %q", got)
-	}
+func TestAnUpdateRejectsAMisspeltSetting(t *testing.T) {
+	f := written(t, optionsFor(t, Local))
 	if _, err := f.PlanUpdate([]string{"hub.tenants.checks.strikt"}); err == nil {
 		t.Error("a misspelt setting is accepted")
 	}

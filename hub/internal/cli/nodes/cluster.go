@@ -19,13 +19,14 @@ type ManagementClient struct {
 	Address string
 }
 
-// ClusterCommand builds `payhub cluster`.
-func ClusterCommand(a *kit.App) *cobra.Command {
+// ClusterCommand builds `payhub cluster`, with further subcommands from the packages above this one.
+func ClusterCommand(a *kit.App, further ...*cobra.Command) *cobra.Command {
 	m := &ManagementClient{App: a}
-	c := kit.Group("cluster", "scale, repair and recover the cluster",
+	c := kit.Group("cluster", "upgrade, restart, scale, repair and restore the cluster",
 		"  payhub cluster status\n  payhub cluster scale --add 3 --dry-run\n  payhub cluster recover --lost-zone north",
 		a.Watchable(m.statusCommand()), m.scaleCommand("plan"), m.scaleCommand("scale"), m.replaceCommand(), m.moveCommand(), m.repairCommand(),
 		m.raiseFormatCommand(), m.cancelCommand(), m.recoverCommand(), m.gossipKeysCommand())
+	c.AddCommand(further...)
 	m.AddFlag(c)
 	return c
 }

@@ -25,7 +25,7 @@ func DoctorCommand(a *kit.App) *cobra.Command {
 			if err := a.CallHTTP(c.Context(), "doctor", kit.HTTPCall{Method: http.MethodGet, Path: "/api/v1/doctor"}, &d); err != nil {
 				return err
 			}
-			if err := a.Print(d, func(w io.Writer) { printDiagnosis(w, d) }); err != nil {
+			if err := a.Print(d, func(w io.Writer) { PrintDiagnosis(w, d) }); err != nil {
 				return err
 			}
 			open := slices.DeleteFunc(d.Findings, func(f backoffice.DoctorFinding) bool { return slices.Contains(accepted, f.Check) })
@@ -39,7 +39,8 @@ func DoctorCommand(a *kit.App) *cobra.Command {
 	return c
 }
 
-func printDiagnosis(w io.Writer, d backoffice.Diagnosis) {
+// PrintDiagnosis writes the findings with their fixes, and the advice.
+func PrintDiagnosis(w io.Writer, d backoffice.Diagnosis) {
 	if len(d.Findings) == 0 {
 		fmt.Fprintf(w, "node %d: no findings\n", d.NodeID)
 	}

@@ -1,6 +1,7 @@
 package nodes
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -30,7 +31,7 @@ func HealthCommand(a *kit.App) *cobra.Command {
 			case started:
 				path = "/health/started"
 			}
-			h, err := m.health(c, path)
+			h, err := m.Health(c.Context(), path)
 			if err != nil {
 				return err
 			}
@@ -53,15 +54,15 @@ func HealthCommand(a *kit.App) *cobra.Command {
 	return c
 }
 
-// health reads the answer of a health endpoint, which is there for 200 and 503 alike.
-func (m *ManagementClient) health(c *cobra.Command, path string) (h server.Health, err error) {
+// Health reads the response of a health endpoint, which is there for 200 and 503 alike.
+func (m *ManagementClient) Health(ctx context.Context, path string) (h server.Health, err error) {
 	at := *m.App
 	at.HTTPAddress = m.Address
 	client, base, err := at.HTTPClient()
 	if err != nil {
 		return h, err
 	}
-	r, err := http.NewRequestWithContext(c.Context(), http.MethodGet, base+path, nil)
+	r, err := http.NewRequestWithContext(ctx, http.MethodGet, base+path, nil)
 	if err != nil {
 		return h, kit.Usage("health", "the address "+m.Address+" is wrong: "+err.Error(), "write host:port")
 	}

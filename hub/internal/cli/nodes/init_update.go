@@ -5,7 +5,6 @@ import (
 	"io"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -23,7 +22,7 @@ type updateRequest struct {
 var updateFlags = []string{"update", "enable", "dry-run"}
 
 func (r *updateRequest) addFlags(f *pflag.FlagSet) {
-	f.BoolVar(&r.isWanted, "update", false, "bring the installation in DIR up to this release; keeps your edits and secrets")
+	f.BoolVar(&r.isWanted, "update", false, "add the newer settings of this release to the installation in DIR; keeps your edits and secrets")
 	f.StringSliceVar(&r.enable, "enable", nil, "with --update: the offered settings to add, such as backup.thinAfter")
 	f.BoolVar(&r.dryRun, "dry-run", false, "with --update: show the differences, and change nothing")
 }
@@ -62,8 +61,8 @@ func (r *updateRequest) print(w io.Writer, update *install.Update) {
 	var rows [][]string
 	hasSettings := map[string]bool{}
 	for _, c := range update.Changes {
-		rows = append(rows, []string{c.State, c.File, c.Tenant, strings.TrimSpace(c.Setting + " " + c.Detail)})
-		hasSettings[c.State] = hasSettings[c.State] || c.Setting != ""
+		rows = append(rows, []string{c.State, c.File, c.Tenant, c.Setting + " " + c.Detail})
+		hasSettings[c.State] = true
 	}
 	kit.Table(w, []string{"STATE", "FILE", "TENANT", "CHANGE"}, rows)
 	if hasSettings[install.Offered] {
@@ -71,9 +70,6 @@ func (r *updateRequest) print(w io.Writer, update *install.Update) {
 	}
 	if hasSettings[install.Manual] {
 		fmt.Fprintln(w, "A manual setting cannot be added without a change of your text. Add it yourself.")
-	}
-	if update.Script != "" {
-		fmt.Fprintf(w, "%s replaces the settings on the nodes' machines with those in this folder.\n", update.Script)
 	}
 	switch {
 	case r.dryRun:

@@ -9,6 +9,24 @@ type Diagnosis struct {
 	Expiries []Expiry `json:"expiries,omitempty"`
 	// Advice lists the settings that payhub init turns on, and that this node lacks.
 	Advice []DoctorAdvice `json:"advice,omitempty"`
+	// Restore is zero unless the cluster was restored or set back.
+	Restore RestoreStatus `json:"restore,omitzero"`
+}
+
+// The states of a [RestoreStatus].
+const (
+	RestoreSetBack        = "SET_BACK"
+	RestoreAwaitsRecovery = "AWAITS_RECOVERY"
+	RestoreRecovered      = "RECOVERED"
+)
+
+// RestoreStatus is how far the cluster's last restore has come. Times are in ms since the epoch, and 0 if they are unknown.
+type RestoreStatus struct {
+	State      string `json:"state"`
+	BackupAt   int64  `json:"backupAt,omitempty"`
+	RestoredAt int64  `json:"restoredAt,omitempty"`
+	// TimeZones has the zone of each tenant's business days, by which the days to reconcile follow from the two times.
+	TimeZones map[string]string `json:"timeZones,omitempty"`
 }
 
 // DoctorAdvice is a recommended setting. Reason describes what happens without it.

@@ -4376,6 +4376,14 @@ components:
               createdAt: {$ref: "#/components/schemas/Time"}
               expiresAt: {$ref: "#/components/schemas/Time"}
               failing: {type: boolean, description: "the key cannot be checked or rotated"}
+        restore:
+          type: object
+          required: [state]
+          properties:
+            state: {type: string, enum: [SET_BACK, AWAITS_RECOVERY, RECOVERED]}
+            backupAt: {$ref: "#/components/schemas/Time"}
+            restoredAt: {$ref: "#/components/schemas/Time"}
+            timeZones: {type: object, additionalProperties: {type: string}}
     JobType: {type: object, required: [type, open, leased, failed, workers], properties: {type: {type: string}, open: {type: integer}, leased: {type: integer}, failed: {type: integer}, oldestAt: {type: integer}, workers: {type: array, items: {type: object, required: [name, lastSeen], properties: {name: {type: string}, lastSeen: {$ref: "#/components/schemas/Time"}}}}}}
     Incident:
       type: object

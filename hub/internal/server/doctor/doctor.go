@@ -54,6 +54,8 @@ type Facts struct {
 	AwaitsRecovery bool
 	// HasOtherLog is true while the hub is stopped because a store has records that the engine lacks.
 	HasOtherLog bool
+	// RestoredAt is the time of the last restore, and BackupAt that of its backup. Each may be zero.
+	BackupAt, RestoredAt time.Time
 }
 
 // Exporter is an exporter of the cluster.

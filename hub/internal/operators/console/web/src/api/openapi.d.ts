@@ -4056,6 +4056,15 @@ export interface components {
                 /** @description the key cannot be checked or rotated */
                 failing?: boolean;
             }[];
+            restore?: {
+                /** @enum {string} */
+                state: "SET_BACK" | "AWAITS_RECOVERY" | "RECOVERED";
+                backupAt?: components["schemas"]["Time"];
+                restoredAt?: components["schemas"]["Time"];
+                timeZones?: {
+                    [key: string]: string;
+                };
+            };
         };
         JobType: {
             type: string;
