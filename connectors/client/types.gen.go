@@ -551,7 +551,7 @@ type Payment struct {
 	// ExpiresAt When the payment is aborted if it has not been sent.
 	ExpiresAt time.Time `json:"expiresAt,omitempty,omitzero"`
 
-	// FailedStarts The payments that its flow has tried to start from this caller's credit or under its grants, and that have moved nothing.
+	// FailedStarts The payments that its flow or hooks have tried to start from this caller's credit or under its grants, and that have moved nothing.
 	FailedStarts []FailedStart `json:"failedStarts,omitempty,omitzero"`
 	Failure      *Failure      `json:"failure,omitempty"`
 
@@ -581,6 +581,9 @@ type Payment struct {
 	// Metadata The caller's own values. Only the side that ordered the payment sees them.
 	Metadata   map[string]string `json:"metadata,omitempty,omitzero"`
 	NextAction *NextAction       `json:"nextAction,omitempty"`
+
+	// Products The hooks and flows of this caller's side that have rejected the payment, charged a fee or started further payments.
+	Products []Product `json:"products,omitempty,omitzero"`
 
 	// Purpose The code for the purpose.
 	Purpose string `json:"purpose,omitempty,omitzero"`
@@ -694,6 +697,47 @@ type Problem struct {
 type ProcessRequest struct {
 	// Variables The variables of the new instance.
 	Variables map[string]any `json:"variables,omitempty,omitzero"`
+}
+
+// Product defines model for Product.
+type Product struct {
+	Fee *Fee `json:"fee,omitempty"`
+
+	// Hook The hook that it is bound to: `screening`, `fees` or `committed`. Absent for a flow.
+	Hook string `json:"hook,omitempty,omitzero"`
+
+	// Name The id of the process or the decision, such as `cashback`.
+	Name string `json:"name"`
+
+	// Rejected It has rejected the payment. A key that is limited to accounts does not learn this.
+	Rejected bool `json:"rejected,omitempty,omitzero"`
+
+	// Side The side of that hook: `payer` or `payee`.
+	Side string `json:"side,omitempty,omitzero"`
+
+	// Started The payments that it has tried to start.
+	Started []ProductStart `json:"started,omitempty,omitzero"`
+}
+
+// ProductStart defines model for ProductStart.
+type ProductStart struct {
+	// Amount A decimal number, such as `10.50`.
+	Amount *decimal.Decimal `json:"amount,omitempty"`
+
+	// Code Why the start has failed, such as `LIMIT_EXCEEDED`. Absent unless it has.
+	Code string `json:"code,omitempty,omitzero"`
+
+	// Currency A code of ISO 4217.
+	Currency string `json:"currency,omitempty,omitzero"`
+
+	// Grant The named grant that it has used.
+	Grant string `json:"grant,omitempty,omitzero"`
+
+	// Name The name that the product has given to the start.
+	Name string `json:"name"`
+
+	// Payment The id of the started payment. Absent if the start was rejected, and ordered none.
+	Payment string `json:"payment,omitempty,omitzero"`
 }
 
 // Quote defines model for Quote.

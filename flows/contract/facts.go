@@ -2,7 +2,7 @@ package contract
 
 import "encoding/json"
 
-// The tasks by which a payment's own flow reads facts. They move no money.
+// The tasks by which a payment's flow and its hooks read facts. They move no money.
 const (
 	JobPaymentBalance = StepPrefix + "balance" // BalanceRequest → VarBalance
 	JobPaymentTally   = StepPrefix + "tally"   // TallyRequest → VarTally
@@ -16,7 +16,7 @@ const (
 
 // BalanceRequest names an account of one of the payment's parties.
 type BalanceRequest struct {
-	Of string `json:"of,omitempty" doc:"payer (the default) or payee, or an account that one of their attributes names, such as payer.savings"`
+	Of string `json:"of,omitempty" doc:"payer, payee, or an attribute such as payer.savings; by default a hook's own side, or payer"`
 }
 
 // Balance is what an account has available. It is no hold, so two payments may act on the same figure.
@@ -29,7 +29,7 @@ type Balance struct {
 
 // TallyRequest counts a payment among the tenant's others with the same name, key and window.
 type TallyRequest struct {
-	Name   string          `json:"name" doc:"names the tally, such as burst; flows that use the same name share it"`
+	Name   string          `json:"name" doc:"names the tally, such as burst; a tenant's flows and hooks that use the same name share it"`
 	Key    json.RawMessage `json:"key" doc:"what is counted apart, such as =prepared.payer.account; a list has several parts"`
 	Window string          `json:"window" doc:"how far back it counts, such as PT10M or P30D"`
 }

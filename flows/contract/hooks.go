@@ -1,7 +1,9 @@
 package contract
 
 import (
+	"cmp"
 	"encoding/json"
+	"slices"
 
 	"github.com/payhub/payhub/flows/contract/money"
 )
@@ -43,11 +45,26 @@ const (
 const (
 	HookScreening    = "screening"
 	HookFees         = "fees"
+	HookCommitted    = "committed"
 	HookNotification = "notification"
 
 	RolePayer = "payer"
 	RolePayee = "payee"
 )
+
+// The ids of the fees of the payer's and the payee's hook, unless their entries give others.
+const (
+	FeeTariff      = "tariff"
+	FeePayeeTariff = "payeetariff"
+)
+
+// DefaultFeeID returns the id of the fee of a role's hook whose entry gives none.
+func DefaultFeeID(role string) string {
+	if role == RolePayee {
+		return FeePayeeTariff
+	}
+	return FeeTariff
+}
 
 // Hooks are the bindings of one tenant.
 type Hooks struct {
@@ -59,14 +76,31 @@ type Hooks struct {
 
 // RoleHooks are the bindings for the payments in which a tenant has one role.
 type RoleHooks struct {
-	Screening    Binding     `json:"screening"`
-	Fees         FeesBinding `json:"fees"`
-	Notification Binding     `json:"notification"`
+	Screening    Entries[Binding]     `json:"screening"`
+	Fees         Entries[FeesBinding] `json:"fees"`
+	Committed    Entries[Binding]     `json:"committed"`
+	Notification Entries[Binding]     `json:"notification"`
 	// FeeAccount is the account that fees are credited to, in the tenant's account system.
 	FeeAccount string `json:"feeAccount"`
 }
 
-// Binding names a process or a decision. The zero Binding is an unbound hook.
+// Entries are the bindings of one hook, in order.
+type Entries[T any] []T
+
+// UnmarshalYAML reads a list, or one entry without a list.
+func (e *Entries[T]) UnmarshalYAML(decode func(any) error) error {
+	var written any
+	if err := decode(&written); err != nil {
+		return err
+	}
+	if _, isList := written.([]any); isList {
+		return decode((*[]T)(e))
+	}
+	*e = make([]T, 1)
+	return decode(&(*e)[0])
+}
+
+// Binding names a process or a decision.
 type Binding struct {
 	Process  string `json:"process,omitempty"`
 	Decision string `json:"decision,omitempty"`
@@ -78,9 +112,12 @@ type FeesBinding struct {
 	Decision string `json:"decision,omitempty"`
 	// Refunds lets the hook charge a refund too.
 	Refunds bool `json:"refunds,omitempty"`
+	// ID names the fee's leg. Accounts replace the tenant's fee accounts, by currency.
+	ID       string            `json:"id,omitempty"`
+	Accounts map[string]string `json:"accounts,omitempty"`
 }
 
-// HookCall is one hook that a payment has to pass.
+// HookCall is one hook that a tenant has bound to a payment.
 type HookCall struct {
 	Binding
 	Tenant     string `json:"tenant"`
@@ -100,7 +137,17 @@ type HookCall struct {
 	QuotedFee string `json:"quotedFee,omitempty"`
 	// MaxFee is the tenant's bound. Only a payment of an earlier release may lack it.
 	MaxFee money.FeeBound `json:"maxFee,omitzero"`
+	// FeeID is the id of the hook's fee. It is empty for the [DefaultFeeID].
+	FeeID string `json:"id,omitempty"`
+	// FeeIDs are those of all the tenant's fees, apart from the defaults. A hook may read each.
+	FeeIDs []string `json:"feeIds,omitempty"`
 }
+
+// IsCheck reports whether a payment has to pass the hook before money moves.
+func (c HookCall) IsCheck() bool { return c.Hook == HookScreening || c.Hook == HookFees }
+
+// FeeLeg returns the id of the leg that a fees hook adds.
+func (c HookCall) FeeLeg() string { return cmp.Or(c.FeeID, DefaultFeeID(c.Role)) }
 
 // HookRequest is the input of JobHooksRun.
 type HookRequest struct {
@@ -121,21 +168,33 @@ type HookRun struct {
 	Index   int    `json:"index"` // of the current hook
 	Process string `json:"process,omitempty"`
 	Role    string `json:"role,omitempty"`
-	// AccountAttributes are for Process. The pointer keeps the type comparable.
+	// AccountAttributes are for Process.
 	AccountAttributes *map[string]string `json:"accountAttributes,omitempty"`
 	// Origin is for Process.
 	Origin PaymentOrigin `json:"origin,omitzero"`
-	// StrictInput is the whole variable payment for a Process that runs strictly. The pointer keeps the type comparable.
+	// StrictInput is the whole variable payment for a Process that runs strictly.
 	StrictInput *json.RawMessage `json:"strictInput,omitempty"`
 	// PayeeFee is the fee of the payee's hook, which the payee bears. Only a payment with legs can have one.
 	PayeeFee HookFee `json:"payeeFee,omitzero"`
+	// Fees are those of the payer's hooks that have an id of their own.
+	Fees []HookFee `json:"fees,omitempty"`
 	// Digest identifies the list of hooks that has run.
 	Digest string `json:"digest,omitempty"`
+}
+
+// AllFees lists the fees that have been charged, each with its id.
+func (r HookRun) AllFees() []HookFee {
+	tariff, ofPayee := r.HookFee, r.PayeeFee
+	tariff.ID, ofPayee.ID = cmp.Or(tariff.ID, FeeTariff), cmp.Or(ofPayee.ID, FeePayeeTariff)
+	all := slices.Concat([]HookFee{tariff}, r.Fees, []HookFee{ofPayee})
+	return slices.DeleteFunc(all, func(fee HookFee) bool { return fee.Fee.Value == "" })
 }
 
 // HookFee is a fee that the payer pays on top of the amount. The flow adds the two when it holds, because a quote may
 // still change the amount.
 type HookFee struct {
+	// ID is as [HookCall.FeeID].
+	ID      string `json:"id,omitempty"`
 	Tenant  string `json:"tenant,omitempty"`
 	Account string `json:"account,omitempty"`
 	Fee     Amount `json:"fee,omitzero"`
@@ -156,6 +215,7 @@ type Notification struct {
 	Notified      State  `json:"notified,omitempty"` // the last state that the hook was started for
 	Late          bool   `json:"late,omitempty"`     // watches a change after a final state
 	Final         bool   `json:"final"`
+	Entry         int    `json:"entry,omitempty"` // the position in the hook's list
 }
 
 func hookJobTypes() []string { return []string{JobHooksRun, JobHooksNotify} }

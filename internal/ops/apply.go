@@ -33,6 +33,7 @@ func (s *Store) Apply(ctx context.Context, c *Changes) error {
 	t.definitions(c)
 	ended := t.payments(c) // it reads histories as they were
 	t.batches(c)
+	t.subjects(c)
 	writeEvents(t, c)
 	writeWebhookChanges(t, c)
 	t.instances(c)

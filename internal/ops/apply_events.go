@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/journal"
 	"github.com/payhub/payhub/internal/payment/public"
 )
 
@@ -21,8 +22,8 @@ func noteEvent(t *transaction, key int64, change *PaymentChange, i int, p *payme
 	t.fail(err)
 	t.events = append(t.events, PaymentEvent{
 		Progress:    Progress{Position: change.Positions[i], Timestamp: change.Journal[i].At.UnixMilli()},
-		InstanceKey: key, Updated: kind == public.Updated, Tenants: public.Tenants(p), Snapshot: snapshot, topics: public.Topics(p),
-		TraceParent: traceParent,
+		InstanceKey: key, Updated: kind == public.Updated, Tenants: public.Audience(p, journal.Entry(change.Journal[i])), Snapshot: snapshot,
+		topics: public.Topics(p), TraceParent: traceParent,
 	})
 }
 

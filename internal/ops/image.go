@@ -22,6 +22,7 @@ var entityTables = append([]keyedTable{
 	{"histories", "instance_key"},
 	{"history_parts", "instance_key"},
 	{"payee_instances", "instance_key"},
+	{"subjects", "instance_key"},
 	{"payments", "instance_key"},
 	{"settlements", "instance_key"},
 	{"inbound", "instance_key"},

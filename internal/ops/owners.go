@@ -31,6 +31,7 @@ type ownedTable struct {
 const ownerOfInstance = `CASE WHEN EXISTS (SELECT 1 FROM instances AS caller WHERE caller.key IN (` + callers + `) AND caller.ended_at = 0)
 	THEN '' ELSE (SELECT CASE WHEN count(DISTINCT id) > 1 THEN '' ELSE '` + ownerMark + `' || coalesce(min(id), '') END
 		FROM (SELECT ` + instanceOwner + ` AS id FROM payments WHERE instance_key IN (` + callers + `)
+			UNION ALL SELECT tenant FROM subjects WHERE instance_key IN (` + callers + `)
 			UNION ALL SELECT tenant FROM batches WHERE instance_key IN (` + callers + `)) AS owners) END`
 
 // ownerOfPart computes the column for a row that belongs to the instance with a key.

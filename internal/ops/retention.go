@@ -74,6 +74,7 @@ var instanceTables = []keyedTable{
 	{"correlations", "instance_key"},
 	{"history_parts", "instance_key"},
 	{"payee_instances", "instance_key"},
+	{"subjects", "instance_key"},
 	{"instances", "key"},
 }
 

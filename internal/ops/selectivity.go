@@ -236,9 +236,11 @@ func (s *Store) ownInstances(ctx context.Context, most int) (keys []any, areFew 
 		return nil, false, nil
 	}
 	payments := prefixLookup(most, tenants, "tenant", "payee_tenant")
-	var batches condition
-	batches.among("tenant", tenants)
-	roots, args := payments.query+" UNION ALL SELECT instance_key FROM batches"+batches.sql(), slices.Concat(payments.args, batches.args)
+	var own condition
+	own.among("tenant", tenants)
+	roots := payments.query + " UNION ALL SELECT instance_key FROM batches" + own.sql() +
+		" UNION ALL SELECT instance_key FROM subjects" + own.sql()
+	args := slices.Concat(payments.args, own.args, own.args)
 	ctx = context.WithValue(ctx, tenantsKey{}, nil) // A tenant need not see the callers of its own hook.
 	if n, err := s.countUpTo(ctx, roots, args, most+1); err != nil || n > int64(most) {
 		return nil, false, err

@@ -54,8 +54,10 @@ var tenantViews = []struct{ table, condition string }{
 	{"payment_names", "EXISTS (SELECT 1 FROM payments AS own WHERE own.instance_key = t.instance_key" + eachRow + ")"},
 	{"batches", ofTenant},
 	{"batch_sums", "EXISTS (SELECT 1 FROM batches AS own WHERE own.id = t.batch_id)"},
-	// An instance belongs to the payment or batch that it is, or that has called it, up to four levels down.
+	{"subjects", ofTenant},
+	// An instance belongs to the payment, batch or subject that it is, or that has called it, up to four levels down.
 	{"instances", `EXISTS (SELECT 1 FROM payments WHERE instance_key IN (` + callers + `) AND ` + instanceOwner + ` IN (SELECT id FROM scope))
+		OR EXISTS (SELECT 1 FROM subjects WHERE instance_key IN (` + callers + `))
 		OR EXISTS (SELECT 1 FROM batches WHERE instance_key IN (` + callers + `))`},
 	{"payee_instances", ofInstance},
 	{"histories", ofOwnHistory},
@@ -151,13 +153,14 @@ func (f Finder) TenantOf(ctx context.Context, key int64) (tenant string, err err
 	return tenant, err
 }
 
-// tenantOfInstance follows an instance's callers up to its payment or batch.
+// tenantOfInstance follows an instance's callers up to its payment, batch or subject.
 func (f Finder) tenantOfInstance(ctx context.Context, instance int64) (tenant string, err error) {
 	// A tenant need not see the callers of its own hook.
 	ctx = context.WithValue(ctx, tenantsKey{}, nil)
 	owner := paymentOwner
 	for instance > 0 {
 		err = f.store.one(ctx, `SELECT tenant FROM (SELECT instance_key, `+owner+` AS tenant FROM payments
+			UNION ALL SELECT instance_key, tenant FROM subjects
 			UNION ALL SELECT instance_key, tenant FROM batches) AS owners WHERE instance_key = ?`, []any{instance}, func(r row) error { return r.Scan(&tenant) })
 		if !errors.Is(err, ErrNotFound) {
 			return tenant, err

@@ -77,7 +77,7 @@ type Lineage struct {
 	// StartedBy is the payment whose flow has started this one, and Grant the named grant under which it did.
 	StartedBy string `json:"startedBy,omitempty"`
 	Grant     string `json:"grant,omitempty"`
-	// Granted are the payments that its own flow has started under named grants.
+	// Granted are the payments that its flow and its hooks have started under named grants.
 	Granted []string `json:"granted,omitempty"`
 	// RequestID is the X-Request-Id of the response that has accepted the payment, and TraceID is that of its trace.
 	RequestID string `json:"requestId,omitempty"`

@@ -26,8 +26,13 @@ func (t *Transfer) narrow(ctx context.Context) {
 		t.ClientRef, d.BatchID, d.BatchRow, d.Institution, d.CreatedBy = "", "", 0, "", ""
 	}
 	if !inScope(ctx, p.Terms.Owner()) {
-		d.StartedBy, d.Granted = "", nil
+		d.StartedBy = ""
 	}
+	isHidden := func(id string) bool {
+		isOwn := func(g payment.Granted) bool { return g.TransactionID == id && inScope(ctx, g.TenantIn(p)) }
+		return !slices.ContainsFunc(p.Flow.Granted, isOwn)
+	}
+	d.Granted = slices.DeleteFunc(d.Granted, isHidden)
 	if sight.Payer {
 		return
 	}
@@ -63,6 +68,17 @@ func narrowSummary(d *TransferDetails, sight public.Sight, status contract.Statu
 // isWhole reports whether the context's tenants are on both sides of a payment.
 func (t *Transfer) isWhole(ctx context.Context) bool {
 	return inScope(ctx, t.Tenant) && inScope(ctx, t.PayeeTenant)
+}
+
+// Effects returns what flows and hooks have done with a payment, as far as the context's tenants may know.
+func (t *Transfer) Effects(ctx context.Context) public.Effects {
+	switch {
+	case t.Payment == nil:
+		return public.Effects{}
+	case t.isWhole(ctx):
+		return public.Of(t.Payment, public.Auditor()).Effects
+	}
+	return public.Of(t.Payment, t.viewer(ctx)).Effects
 }
 
 // viewer is the side of a payment that a context is on, unless it is on both.

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync/atomic"
 
+	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/platform/fastjson"
 )
 
@@ -22,7 +23,7 @@ func decodeTerms(text []byte) (Terms, error) {
 	t.Fence = 0
 	t.Legs, t.OrderedLegs = slices.Clone(t.Legs), slices.Clone(t.OrderedLegs)
 	t.Instruction = t.Instruction.clone()
-	t.Screenings = slices.Clone(t.Screenings)
+	t.Screenings, t.Products = cloneCalls(t.Screenings), cloneCalls(t.Products)
 	t.RateBands = slices.Clone(t.RateBands)
 	t.Route = slices.Clone(t.Route)
 	t.Evidence.Mentions = slices.Clone(t.Evidence.Mentions)
@@ -40,6 +41,14 @@ func decodeTerms(text []byte) (Terms, error) {
 		t.Refund.Postings = maps.Clone(t.Refund.Postings)
 	}
 	return t, err
+}
+
+func cloneCalls(calls []contract.HookCall) []contract.HookCall {
+	calls = slices.Clone(calls)
+	for i := range calls {
+		calls[i].FeeIDs = slices.Clone(calls[i].FeeIDs)
+	}
+	return calls
 }
 
 // decodeReport returns a report that must not be changed. Its rejection is a copy, because the payment keeps that pointer.

@@ -58,7 +58,7 @@ func TestEveryReferenceThatAPaymentKeepsIsCopied(t *testing.T) {
 			".Controls.Details",
 			".Instruction.From.Attributes", ".Instruction.To.Attributes", ".Instruction.Attributes", ".Instruction.RetryOf",
 			".Instruction.Labels.Metadata",
-			".Settings.Checks.Screenings",
+			".Settings.Checks.Screenings", ".Settings.Checks.Screenings.FeeIDs", ".Settings.Checks.Products", ".Settings.Checks.Products.FeeIDs",
 			".Settings.Checks.RateBands",
 		},
 		reflect.TypeFor[Result]():      {".Return", ".Return.Undone", ".Return.FormerProblems"}, // the payment appends to a copy

@@ -90,7 +90,7 @@ func checkFees(p *Payment) error {
 	}
 	total := money.Amount{Currency: bound.Currency}
 	for _, l := range p.Legs {
-		foreignTariff := l.ID == payeeTariffLeg && l.Tenant != p.Terms.Owner()
+		foreignTariff := l.ID == p.Terms.payeeFeeLeg() && l.Tenant != p.Terms.Owner()
 		if l.Bearer == "" || foreignTariff {
 			continue
 		}

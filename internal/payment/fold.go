@@ -63,6 +63,7 @@ func (p *Payment) apply(e Entry) error {
 		p.noteRepeat(e)
 		p.History.Unwanted = p.History.Unwanted || e.Name == EntryUnwanted
 		applySeal(p, e)
+		return p.Flow.applyHookEntry(e)
 	default:
 		return p.Flow.apply(e)
 	}

@@ -1,6 +1,7 @@
 package payment
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -8,8 +9,9 @@ import (
 	"github.com/payhub/payhub/flows/contract/money"
 )
 
-// Under a named grant, a payment's flow moves money beside that payment, which is then called the parent. The flow chooses whether, when
-// and how much, and the tenant's settings choose the accounts. The money moves as a payment of its own. See docs/adr/0066-grants.md.
+// Under a named grant, a payment's flow or committed hook moves money beside that payment, which is then called the parent. It chooses
+// whether, when and how much, and the tenant's settings choose the accounts. The money moves as a payment of its own. See
+// docs/adr/0066-grants.md.
 
 // SignalGranted, followed by the id of the started payment, is the signal that reserves a [Granted] in its parent.
 const SignalGranted = "granted "
@@ -24,9 +26,19 @@ type Granted struct {
 	Amount       money.Amount `json:"amount"`
 	// IsFixed is true if an account that the settings name pays. Otherwise the money moves between two accounts of the party.
 	IsFixed bool `json:"fixed,omitempty"`
+	// Tenant, Process and Name are set only if a committed hook has made the start. Name is the start's.
+	Tenant  string `json:"tenant,omitempty"`
+	Process string `json:"process,omitempty"`
+	Name    string `json:"start,omitempty"`
 }
 
-// Parent names a payment whose flow may have used named grants. Its Key has no hash.
+// IsByHook reports whether a committed hook has made the start.
+func (g Granted) IsByHook() bool { return g.Tenant != "" }
+
+// TenantIn returns the tenant of the started payment.
+func (g Granted) TenantIn(parent *Payment) string { return cmp.Or(g.Tenant, parent.Terms.Owner()) }
+
+// Parent names a payment whose flow or hooks may have used named grants. Its Key has no hash.
 type Parent struct {
 	Source
 	Key Key `json:"key"`
@@ -61,15 +73,15 @@ func (t Terms) ParentID() string {
 // ConcernsGrants reports whether the end of a payment may oblige the hub to take back what a named grant has paid.
 func ConcernsGrants(p *Payment) bool { return len(p.Flow.Granted) > 0 || p.Terms.Parent != nil }
 
-// parentOfSequel returns the [Controls.Parent] of a refund, a return or a correction of a payment. A flow that still runs may use a
-// grant while that sequel is under way.
+// parentOfSequel returns the [Controls.Parent] of a refund, a return or a correction of a payment. A flow that still runs, or a
+// committed hook, may use a grant during or after that sequel.
 func parentOfSequel(p *Payment) *Parent {
 	switch {
 	case p.Terms.IsGranted(): // What happens to its money changes nothing that is due.
 		return nil
 	case p.Terms.Parent != nil:
 		return p.Terms.Parent
-	case len(p.Flow.Granted) > 0, !p.Flow.Ended && whyEarnsNothing(p) == "":
+	case len(p.Flow.Granted) > 0, len(p.Terms.CommittedHooks()) > 0, !p.Flow.Ended && whyEarnsNothing(p) == "":
 		return AsParent(p)
 	}
 	return nil
@@ -79,6 +91,13 @@ func (f *Flow) addGranted(all ...Granted) {
 	for _, g := range all {
 		if !f.HasGranted(g.TransactionID) {
 			f.Granted = append(f.Granted, g)
+		}
+		// A hook has no step in this journal, so no report brings its attempt.
+		if g.IsByHook() && !slices.ContainsFunc(f.Starts.Attempts, func(a StartAttempt) bool { return a.TransactionID == g.TransactionID }) {
+			f.Starts.note(StartAttempt{
+				Name: g.Name, Leg: g.Party, Grant: g.Grant, TransactionID: g.TransactionID, Amount: g.Amount, MaxDebit: g.Amount,
+				Tenant: g.Tenant, Process: g.Process,
+			})
 		}
 	}
 }
@@ -91,17 +110,30 @@ func (f *Flow) HasGranted(id string) bool {
 // whyEarnsNothing returns why a payment can use no named grant in any state, or "".
 func whyEarnsNothing(p *Payment) string {
 	isPooled := func(l *Leg) bool { return l.Escrow || l.Role == RoleSuspense }
-	switch t := p.Terms; {
+	if slices.ContainsFunc(p.side(Credit), isPooled) && p.Terms.MayEarn() {
+		return "the payment's money is in suspense or in escrow"
+	}
+	return p.Terms.whyEarnsNothing()
+}
+
+// MayEarn reports whether the terms let a payment use named grants.
+func (t Terms) MayEarn() bool { return t.whyEarnsNothing() == "" }
+
+func (t Terms) whyEarnsNothing() string {
+	switch {
 	case !t.Ruleset().Grants:
 		return "the payment was accepted before data format 8"
 	case t.IsRefund(), t.ReturnOf != "":
 		return "the payment gives back or moves the money of another one"
 	case t.Start != nil:
 		return "a flow has started the payment"
-	case slices.ContainsFunc(p.side(Credit), isPooled):
-		return "the payment's money is in suspense or in escrow"
 	}
 	return ""
+}
+
+// restsOnOperator reports whether an operation is done by an operator's decision, which its place has not confirmed.
+func restsOnOperator(p *Payment) bool {
+	return slices.ContainsFunc(p.Operations, func(o *Operation) bool { return o.done() && o.ByOperator && o.Unverified })
 }
 
 // planStart returns what must happen before a grant can pay the payer ahead of the hold. It admits no operation and no lookup, because
@@ -117,21 +149,20 @@ func (p *Payment) planStart() Plan {
 	return plan
 }
 
-// AdmitGrant returns why a payment's flow cannot use a named grant now; nil if it can. paysPayer is true for a grant to the payer's own
-// account, which may also pay before the hold.
-func AdmitGrant(p *Payment, paysPayer bool) *Rejection {
+// AdmitGrant returns why a task cannot use a named grant now; nil if it can. isOverdraft is true for a grant from another account of the
+// payer to the one that pays. Only that may pay before the hold, because another payment could spend the money.
+func AdmitGrant(p *Payment, by Scope, isOverdraft bool) *Rejection {
 	if reason := whyEarnsNothing(p); reason != "" {
 		return notAdmitted(reason + ", so it uses no named grant").Rejection
 	}
-	restsOnOperator := func(o *Operation) bool { return o.done() && o.ByOperator && o.Unverified }
 	switch state := p.Status().State; {
-	case p.Flow.Ended:
+	case p.Flow.Ended && !by.IsHook():
 		return notAdmitted("the payment's flow has ended").Rejection
-	case state == contract.Committed && slices.ContainsFunc(p.Operations, restsOnOperator):
+	case state == contract.Committed && restsOnOperator(p):
 		return notAdmitted("only an operator says that the payment's money has moved, and its place has not confirmed that").Rejection
 	case state == contract.Committed:
 		return nil
-	case !paysPayer, p.started():
+	case !isOverdraft, p.started():
 		return notAdmitted(fmt.Sprintf("the payment is %s, and the grant needs a COMMITTED one", state)).Rejection
 	}
 	plan := p.Plan(contract.JobPaymentStart)
@@ -151,7 +182,8 @@ func CheckGrantBounds(p *Payment, wanted Granted, most money.Amount) *Rejection 
 	}
 	left := money.Amount{Minor: min(most.Minor, leg.Minor), Currency: most.Currency}
 	for _, earlier := range p.Flow.Granted {
-		if earlier.Grant == wanted.Grant && earlier.TransactionID != wanted.TransactionID {
+		isSameGrant := earlier.Grant == wanted.Grant && earlier.Tenant == wanted.Tenant && earlier.Process == wanted.Process
+		if isSameGrant && earlier.TransactionID != wanted.TransactionID {
 			left.Minor = max(left.Minor-earlier.Amount.Minor, 0)
 		}
 	}

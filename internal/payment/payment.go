@@ -59,6 +59,8 @@ type Draft struct {
 	Atomic bool `json:"atomic,omitempty"`
 	// Screened is true once the hooks have allowed the payment.
 	Screened bool `json:"screened,omitempty"`
+	// RejectedBy is the position in [Checks.Products] of the hook that has rejected it, from 1; 0 if none is known to have.
+	RejectedBy int `json:"rejectedBy,omitempty"`
 	// AskedAt is when the payment stopped for its caller's confirmation of this version, in ms since the epoch.
 	AskedAt   int64 `json:"askedAt,omitempty"`
 	Confirmed bool  `json:"confirmed,omitempty"`
@@ -79,6 +81,8 @@ type Flow struct {
 	Repeats   []string   `json:"repeats,omitempty"`
 	// Granted are the starts under named grants that are reserved.
 	Granted []Granted `json:"granted,omitempty"`
+	// HooksStarted is true after an [EntryHooksStarted].
+	HooksStarted bool `json:"hooksStarted,omitempty"`
 }
 
 // History records when the payment reached its states. Times are ms since the epoch.

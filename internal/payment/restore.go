@@ -319,7 +319,7 @@ func (t Terms) Ordered(id string) *Leg {
 // before the recorded state arrives, and must not complete the payment without its fees and splits.
 func RecreationTerms(p *Payment) Terms {
 	t := p.Terms
-	t.Legs, t.OrderedLegs = p.Legs, nil
+	t.Legs, t.OrderedLegs, t.SkipsHooks = p.Legs, nil, len(t.CommittedHooks()) > 0
 	for _, id := range []string{PayerLeg, PayeeLeg} {
 		ordered, present := p.Terms.Ordered(id), p.Leg(id)
 		if ordered != nil && present != nil && (ordered.Role != present.Role || ordered.Account != present.Account) {

@@ -36,6 +36,8 @@ type Controls struct {
 	Start *Start `json:"start,omitempty"`
 	// Parent is set for a payment under a named grant, and for one that gives back money of a payment which may have used such a grant.
 	Parent *Parent `json:"parent,omitempty"`
+	// SkipsHooks is true if a recovery has recreated a payment that has committed hooks. They may have run before the restore.
+	SkipsHooks bool `json:"skipsHooks,omitempty"`
 	// RepeatOf is set for a collection that repeats a failed one.
 	RepeatOf RepeatOf `json:"repeatOf,omitzero"`
 	// Details are for the rail, such as the purpose of a payout or the transfer that a scheme offers.

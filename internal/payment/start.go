@@ -26,7 +26,7 @@ type Start struct {
 	Granted Granted `json:"granted,omitzero"`
 }
 
-// GrantLimit bounds what one process pays from one account in a calendar period.
+// GrantLimit bounds what one process pays from one account in a calendar period, or ever.
 type GrantLimit struct {
 	Process  string       `json:"process"`
 	Period   string       `json:"period"`
@@ -76,8 +76,8 @@ func (t Terms) NextDepth() int {
 	return t.Start.Depth + 1
 }
 
-// CreditToPassOn returns a leg whose money the payment's own flow may pass on, or why it may not.
-func CreditToPassOn(p *Payment, id string) (*Leg, *Rejection) {
+// CreditToPassOn returns a leg whose money a task of a tenant may pass on, or why it may not.
+func CreditToPassOn(p *Payment, tenant, id string) (*Leg, *Rejection) {
 	reject := func(format string, args ...any) (*Leg, *Rejection) {
 		return nil, &Rejection{Code: contract.CodeNotAdmitted, Reason: fmt.Sprintf(format, args...), Step: StepFlow}
 	}
@@ -95,8 +95,8 @@ func CreditToPassOn(p *Payment, id string) (*Leg, *Rejection) {
 		return reject("the payment has no leg %q", id)
 	case l.Role == RoleSuspense:
 		return reject("the money of the leg %s is in suspense", id)
-	case !IsHolding(p, l), l.Tenant != p.Terms.Owner():
-		return reject("the leg %s is no credit to an account of the tenant %s", id, p.Terms.Owner())
+	case !IsHolding(p, l), l.Tenant != tenant:
+		return reject("the leg %s is no credit to an account of the tenant %s", id, tenant)
 	}
 	return l, nil
 }

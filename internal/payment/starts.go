@@ -1,6 +1,7 @@
 package payment
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/payhub/payhub/flows/contract"
@@ -27,6 +28,17 @@ type StartAttempt struct {
 	MaxDebit money.Amount `json:"maxDebit,omitzero"`
 	// Failure is the zero value unless the start is known to have failed.
 	Failure contract.PaymentFailure `json:"failure,omitzero"`
+	// Process has the task, and is empty before data format 9. Tenant is set only if that process is a committed hook.
+	Process string `json:"process,omitempty"`
+	Tenant  string `json:"tenant,omitempty"`
+}
+
+// IsByHook reports whether a committed hook has made the attempt. Leg is then its side.
+func (a StartAttempt) IsByHook() bool { return a.Tenant != "" }
+
+// isSameStart reports whether two attempts have one name. A flow shares its names with the processes that it calls, and no hook does.
+func (a StartAttempt) isSameStart(b StartAttempt) bool {
+	return a.Name == b.Name && a.Tenant == b.Tenant && (!a.IsByHook() || a.Process == b.Process && a.Leg == b.Leg)
 }
 
 // Failed reports whether the start has passed nothing on.
@@ -37,7 +49,7 @@ func AttemptOf(started *Payment) StartAttempt {
 	t := started.Terms
 	a := StartAttempt{Name: t.Start.Name, Leg: t.Start.Draw.Leg, TransactionID: t.TransactionID, MaxDebit: t.Start.MaxDebit}
 	if granted := t.Granted(); granted.Grant != "" {
-		a.Leg, a.Grant = granted.Party, granted.Grant
+		a.Leg, a.Grant, a.Tenant, a.Process = granted.Party, granted.Grant, granted.Tenant, granted.Process
 	}
 	a.Amount, _ = money.Parse(t.Amount.Value, t.Amount.Currency) // The payment has started with it.
 	if failure := OutcomeOf(started).Failure; failure != nil {
@@ -46,18 +58,24 @@ func AttemptOf(started *Payment) StartAttempt {
 	return a
 }
 
-// apply adopts the news of a report, and reports whether it has any. A name that was rejected may start a payment later.
+// apply adopts the news of a report, and reports whether it has any.
 func (s *Starts) apply(news Starts) bool {
 	for _, a := range news.Attempts {
-		i := slices.IndexFunc(s.Attempts, func(known StartAttempt) bool { return known.Name == a.Name })
-		if i < 0 {
-			s.Attempts = append(s.Attempts, a)
-		} else if a.TransactionID != "" || s.Attempts[i].TransactionID == "" {
-			s.Attempts[i] = a
-		}
+		s.note(a)
 	}
 	s.Reviewed = s.Reviewed || news.Reviewed
 	return len(news.Attempts) > 0 || news.Reviewed
+}
+
+// note adopts an attempt. A name that was rejected may start a payment later.
+func (s *Starts) note(a StartAttempt) {
+	i := slices.IndexFunc(s.Attempts, a.isSameStart)
+	if i < 0 {
+		s.Attempts = append(s.Attempts, a)
+	} else if known := s.Attempts[i]; a.TransactionID != "" || known.TransactionID == "" {
+		a.Process = cmp.Or(a.Process, known.Process)
+		s.Attempts[i] = a
+	}
 }
 
 // recoverStarts adopts the starts that were recorded before a restore. A rejected one has no payment, so nothing else could show it.
@@ -65,16 +83,18 @@ func (p *Payment) recoverStarts(recorded *Payment) {
 	if !p.Terms.Ruleset().Grants {
 		return
 	}
-	p.Flow.addGranted(recorded.Flow.Granted...)
 	for _, lost := range recorded.Flow.Starts.Attempts {
-		if !slices.ContainsFunc(p.Flow.Starts.Attempts, func(own StartAttempt) bool { return own.Name == lost.Name }) {
+		if !slices.ContainsFunc(p.Flow.Starts.Attempts, lost.isSameStart) {
 			p.Flow.Starts.Attempts = append(p.Flow.Starts.Attempts, lost)
 		}
 	}
+	p.Flow.addGranted(recorded.Flow.Granted...)
 }
 
+// awaitsReviewOfStarts leaves out the starts of hooks. Each of those payments reports its own failure.
 func (p *Payment) awaitsReviewOfStarts() bool {
-	hasStarts := len(p.Flow.Starts.Attempts)+len(p.Flow.Granted) > 0
+	hasStarts := slices.ContainsFunc(p.Flow.Starts.Attempts, func(a StartAttempt) bool { return !a.IsByHook() }) ||
+		slices.ContainsFunc(p.Flow.Granted, func(g Granted) bool { return !g.IsByHook() })
 	return hasStarts && !p.Flow.Starts.Reviewed && p.finalState() == contract.Committed
 }
 

@@ -82,6 +82,9 @@ type Checks struct {
 	FeeHooks bool `json:"feeHooks,omitempty"`
 	// Screenings are the screening hooks among them, which also see the customers that the flow adds.
 	Screenings []contract.HookCall `json:"screenings,omitempty"`
+	// Products has the bindings of the screening and fees hooks in the order in which they run, and then those of the committed hooks.
+	// It is empty if the hooks were bound before data format 9.
+	Products []contract.HookCall `json:"products,omitempty"`
 	// Strict is false only in a payment of an earlier release. RateBands are the owner's, for an exchange out of the payment's currency.
 	Strict    bool             `json:"strict,omitempty"`
 	RateBands []money.RateBand `json:"rateBands,omitempty"`

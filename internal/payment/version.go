@@ -14,8 +14,10 @@ const (
 	ThirdRules RulesVersion = 2
 	// FourthRules are those of data formats 6 and 7.
 	FourthRules RulesVersion = 3
-	// CurrentRules are those of the payments that start on data format 8.
-	CurrentRules RulesVersion = 4
+	// FifthRules are those of the payments that start on data format 8.
+	FifthRules RulesVersion = 4
+	// CurrentRules are those of the payments that start on [CurrentFormat].
+	CurrentRules RulesVersion = 5
 )
 
 // CurrentFormat is the newest data format. A hub stores nothing that the format before it cannot read, until the cluster writes this one.
@@ -68,6 +70,10 @@ type Ruleset struct {
 	Grants bool
 	// ThrottledPrompts gives a collection as long as a queue would, if a rate limit has left its outcome unknown.
 	ThrottledPrompts bool
+
+	// Products lets the terms record [Checks.Products], and gives a hook's separate instance a subject. An executor of an earlier release
+	// would skip those fees and hooks, so it must not read such a payment.
+	Products bool
 }
 
 // restoreRules are the rules that matter only after a restore.
@@ -103,10 +109,14 @@ var rulesets = func() map[RulesVersion]Ruleset {
 	third.SlowRails = true
 	fourth := third
 	fourth.OpenSplits, fourth.ClaimsDecisions = true, true
+	fifth := fourth
+	fifth.Grants, fifth.ThrottledPrompts = true, true
 
-	current := fourth
-	current.Grants, current.ThrottledPrompts = true, true
-	return map[RulesVersion]Ruleset{FirstRules: {}, SecondRules: second, ThirdRules: third, FourthRules: fourth, CurrentRules: current}
+	current := fifth
+	current.Products = true
+	return map[RulesVersion]Ruleset{
+		FirstRules: {}, SecondRules: second, ThirdRules: third, FourthRules: fourth, FifthRules: fifth, CurrentRules: current,
+	}
 }()
 
 // Ruleset returns the rules of the payment. The fold has rejected a version that this release does not know.

@@ -63,7 +63,7 @@ func TestOnlyItsTenantAndItsPartyLearnOfAGrant(t *testing.T) {
 		time.Sleep(5 * time.Second)
 
 		listed := as("bank", "GET /v1/payments", "")
-		if cashbacks := strings.Count(listed.body, `"grant":"cashback"`); cashbacks != 1 {
+		if cashbacks := strings.Count(listed.body, `"grant":"cashback","fees"`); cashbacks != 1 {
 			t.Fatalf("a repeated order and a second start have earned %d cashbacks: %s", cashbacks, listed.body)
 		}
 		_, rest, _ := strings.Cut(listed.body, `"started":["`)

@@ -10,6 +10,7 @@ import (
 
 const giftSettings = `, flows: {payment-transfer: own, incoming-payment: deposit}, grants: [` +
 	`{name: gift, process: own, from: {account: promotions}, to: payer, most: "5", limit: {period: day, amount: "12", currency: USD}}, ` +
+	`{name: draw, process: own, from: payer.creditLine, to: payer, most: "5", limit: {period: day, amount: "12", currency: USD}}, ` +
 	`{name: gift, process: deposit, from: {account: promotions}, to: payee, most: "5", limit: {period: day, amount: "12", currency: USD}}]`
 
 const giftStart = `{name: "gift", grant: "gift", amount: 5, wait: true}`
@@ -48,7 +49,8 @@ func TestGrantsAndTalliesOnAWholeHub(t *testing.T) {
 		h.expectNoWork()
 	})
 	withPromotions(t, "a start before the hold waits for the confirmation", "100", func(h *hub, green v1Client) {
-		deploy(h, flowOf(h.t, "own", prepareTask, moneyTask("start", giftStart), transferTask))
+		h.run("account", "set", "green-1", "--tenant", "greenbank", "--attribute", "creditLine=promotions", "--reason", "r", "--watch")
+		deploy(h, flowOf(h.t, "own", prepareTask, moneyTask("start", `{name: "draw", grant: "draw", amount: 5, wait: true}`), transferTask))
 		order := v1Order(greenParty, blueParty, "1003", `,"confirm":true`)
 		declined := green.payment("POST /payments", order, `"type":"confirm"`)
 		green.payment("POST /payments/"+declined.ID+"/cancel", "")

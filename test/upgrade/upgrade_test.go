@@ -45,7 +45,7 @@ func testArchive(t *testing.T, format int) {
 			}
 			h.kill()
 			h.start(auditing...)
-			h.checkRules(h.pay("after-restart", "0.50"), payment.CurrentRules)
+			h.checkRules(h.pay("after-restart", "0.50"), h.newRules())
 			h.verifyAudit()
 		},
 		"runs hooks": func(h *hub, c contents) { h.runHooks(c, format) },

@@ -125,9 +125,8 @@ func (t Tenant) validateFurther(s FurtherSystem, reject func(format string, args
 		reject("whose %s.match is no regular expression: %v", name, err)
 	}
 	s.validate(name, reject)
-	own := slices.Concat(slices.Collect(maps.Values(t.SuspenseAccounts)), slices.Collect(maps.Values(t.Fees.Accounts)))
-	own = slices.AppendSeq(own, maps.Values(t.LoanCentsAccounts))
-	for _, account := range append(own, t.Hooks.Payer.FeeAccount, t.Hooks.Payee.FeeAccount) {
+	own := slices.Concat(slices.Collect(maps.Values(t.SuspenseAccounts)), t.FeeAccounts())
+	for _, account := range slices.AppendSeq(own, maps.Values(t.LoanCentsAccounts)) {
 		if strings.HasPrefix(account, s.ID+":") {
 			reject("with the suspense or fee account %q: those accounts must be at accountSystem", account)
 		}

@@ -2,16 +2,16 @@ package config
 
 import "reflect"
 
-// Grant lets a process start payments. One with a name is for a payment's flow, and has From, To and Most. One without is for any other
-// process, such as a standing order, and has Version, Payer and Payees.
+// Grant lets a process start payments. One with a name is for a payment's flow or committed hook, and has From, To and Most. One without
+// is for any other process, such as a standing order, and has Version, Payer and Payees.
 type Grant struct {
-	// Name is what a payment's flow gives as request.grant.
+	// Name is what the process gives as request.grant.
 	Name string `koanf:"name" yaml:"name" identity:"true"`
 	// From is the end that pays: {account: ID}, payer, payee, or an account that an attribute names, such as payer.creditLine.
 	From GrantEnd `koanf:"from" yaml:"from"`
 	// To is the end that is paid: payer, payee, or an account that an attribute names, such as payer.savings.
 	To GrantEnd `koanf:"to" yaml:"to"`
-	// Most bounds what one payment's flow starts under the grant, in the currency of the limit.
+	// Most bounds what is started under the grant for one payment, in the currency of the limit.
 	Most string `koanf:"most" yaml:"most"`
 	// Process is its id.
 	Process string `koanf:"process" yaml:"process" identity:"true"`

@@ -122,7 +122,7 @@ func (l *Loaded) decode() error {
 		Result: &l.Config, TagName: "koanf", ErrorUnused: true,
 		// For values inside of lists, such as those of a tenant.
 		DecodeHook: mapstructure.ComposeDecodeHookFunc(
-			mapstructure.StringToTimeDurationHookFunc(), scalarValue, l.customAccountSystem, customRail, grantEnd,
+			mapstructure.StringToTimeDurationHookFunc(), scalarValue, l.customAccountSystem, customRail, grantEnd, hookEntries,
 		),
 	}})
 	if err != nil {

@@ -82,7 +82,7 @@ type Route struct {
 
 // PayerLimit bounds the payments from one account in a calendar period of reconciliation.timeZone.
 type PayerLimit struct {
-	// Period is hour, day, week or month.
+	// Period is hour, day, week or month. A named grant may also have ever, with a count of at most 1000.
 	Period string `koanf:"period"`
 	// Count is the most payments; 0 is no bound.
 	Count int `koanf:"count"`

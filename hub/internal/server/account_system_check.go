@@ -93,10 +93,10 @@ func checkFineract(ctx context.Context, n *node, t config.Tenant) ([]Finding, er
 	if err != nil {
 		return nil, err
 	}
-	named := slices.Concat(slices.Collect(maps.Values(t.Fees.Accounts)), slices.Collect(maps.Values(t.SuspenseAccounts)))
+	named := slices.Concat(t.FeeAccounts(), slices.Collect(maps.Values(t.SuspenseAccounts)))
 	named = slices.AppendSeq(named, maps.Values(t.LoanCentsAccounts))
 	var accounts []ams.Account
-	for _, account := range append(named, t.Hooks.Payer.FeeAccount) {
+	for _, account := range named {
 		accounts = append(accounts, ams.Account(account))
 	}
 	slices.Sort(accounts)

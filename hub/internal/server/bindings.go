@@ -67,7 +67,9 @@ func (b *bindings) logFlows() {
 
 func (b *bindings) reload() {
 	n := b.node
-	changed, err := rebind(n, b.tenants, b.store)
+	changed, err := rebind(n, b.tenants, func(ctx context.Context, next *tenant.Directory) error {
+		return errors.Join(b.starter.CheckFormat(ctx, next.All()...), checkNewHooks(ctx, b.store, b.tenants, next))
+	})
 	if err != nil {
 		text := "the tenants' bindings were not reloaded, and the previous ones stay in use: " + err.Error()
 		b.reloadFailure.Store(&text)
@@ -91,7 +93,7 @@ func (b *bindings) audit(t tenant.Tenant, when string) {
 		return
 	}
 	var bound []string
-	for _, call := range append(t.BoundHooks(contract.RolePayer), t.BoundHooks(contract.RolePayee)...) {
+	for _, call := range t.AllHooks() {
 		bound = append(bound, call.Role+"."+call.Hook+"="+call.Process+call.Decision)
 	}
 	for _, id := range slices.Sorted(maps.Keys(t.Pins)) {
@@ -100,8 +102,8 @@ func (b *bindings) audit(t tenant.Tenant, when string) {
 	b.access.Guard.Trail.RecordChange("", "bindings of "+t.ID+" "+when, guard.Effect{Changes: append(bound, "flow="+t.Flow)})
 }
 
-// rebind reads the bindings again. Given an operations store, it first checks the processes of new hooks.
-func rebind(n *node, tenants *tenant.Directory, store *ops.Store) (changed []string, err error) {
+// rebind reads the bindings again, and uses them if they pass a check.
+func rebind(n *node, tenants *tenant.Directory, check func(context.Context, *tenant.Directory) error) (changed []string, err error) {
 	loaded, err := n.options.Reload()
 	if err != nil {
 		return nil, err
@@ -118,7 +120,7 @@ func rebind(n *node, tenants *tenant.Directory, store *ops.Store) (changed []str
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), hookCheckTimeout)
 	defer cancel()
-	if err := checkNewHooks(ctx, store, tenants, next); err != nil {
+	if err := check(ctx, next); err != nil {
 		return nil, err
 	}
 	if changed, err = tenants.Rebind(next); err == nil {
@@ -131,6 +133,9 @@ func rebind(n *node, tenants *tenant.Directory, store *ops.Store) (changed []str
 func (b *bindings) obstacles(ctx context.Context, t tenant.Tenant) (reasons []string) {
 	if err := b.starter.CheckUpToDate(t.ID); err != nil {
 		reasons = append(reasons, err.Error())
+	}
+	if unbound, is := errors.AsType[*hooks.BindingError](b.starter.CheckFormat(ctx, t)); is {
+		reasons = append(reasons, unbound.Reason)
 	}
 	for _, purpose := range retiredPurposes {
 		if unbound, is := errors.AsType[*hooks.BindingError](b.starter.RequireBinding(ctx, t, purpose)); is {
@@ -164,11 +169,11 @@ func (b *bindings) warnings() (list []string) {
 				list = append(list, fmt.Sprintf("the flow %s has no version or tag %s, which tenant %q pins", id, t.Pins[id], t.ID))
 			}
 		}
-		for _, call := range append(t.BoundHooks(contract.RolePayer), t.BoundHooks(contract.RolePayee)...) {
+		for _, call := range t.AllHooks() {
 			if b.missing(ctx, call.Binding) {
 				list = append(list, hooks.NotDeployed(call))
 			}
-			mustPass := call.Role == contract.RolePayer && call.Hook != contract.HookNotification
+			mustPass := call.Role == contract.RolePayer && call.IsCheck()
 			if mustPass && !hooks.RunsHooks(t.Flow, t) && b.lacksMoneyTasks(ctx, t.Flow) {
 				list = append(list, fmt.Sprintf("the flow %q does not run the %s hook of tenant %q, so its payments are rejected: see hooks.flows", t.Flow, call.Hook, t.ID))
 			}
@@ -262,14 +267,23 @@ func (b *bindings) deployed(ctx context.Context, id string) *bpmn.Process {
 
 // hooksOf converts a tenant's hooks.
 func hooksOf(t config.Tenant) (contract.Hooks, error) {
-	role := func(h config.RoleHooks) contract.RoleHooks {
-		return contract.RoleHooks{
-			Screening: contract.Binding(h.Screening), Fees: contract.FeesBinding(h.Fees),
-			Notification: contract.Binding(h.Notification), FeeAccount: h.FeeAccount,
+	bindings := func(entries []config.Binding) (all []contract.Binding) {
+		for _, entry := range entries {
+			all = append(all, contract.Binding(entry))
 		}
+		return all
+	}
+	role := func(h config.RoleHooks) contract.RoleHooks {
+		bound := contract.RoleHooks{
+			Screening: bindings(h.Screening), Committed: bindings(h.Committed), Notification: bindings(h.Notification), FeeAccount: h.FeeAccount,
+		}
+		for _, entry := range h.Fees {
+			bound.Fees = append(bound.Fees, contract.FeesBinding(entry))
+		}
+		return bound
 	}
 	h := contract.Hooks{Payer: role(t.Hooks.Payer), Payee: role(t.Hooks.Payee), Flows: t.Hooks.Flows}
-	if usesPheeFlows(t) && h.Payee != (contract.RoleHooks{}) {
+	if usesPheeFlows(t) && len(tenant.Tenant{Hooks: h}.BoundHooks(contract.RolePayee)) > 0 {
 		return h, errors.New("hooks.payee needs the built-in Mojaloop flows, but Payment Hub EE's flows receive its transfers (see mojaloop.flows)")
 	}
 	return h, nil

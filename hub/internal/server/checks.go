@@ -22,7 +22,7 @@ func currentTenants(n *node) (*tenant.Directory, error) {
 	}
 	tenants, err := tenantsOf(n, n.Hub.Tenants)
 	if err == nil && n.options.ConfigFile != "" {
-		_, err = rebind(n, tenants, nil)
+		_, err = rebind(n, tenants, func(context.Context, *tenant.Directory) error { return nil }) // The hub checks them.
 	}
 	return tenants, err
 }

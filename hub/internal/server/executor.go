@@ -31,10 +31,8 @@ func newExecutor(h *Host, systems systemsByTenant) *executor.Executor {
 	e.Escrow = func(tenant, account string) bool { return slices.Contains(escrow[tenant], account) }
 	e.AccountAttributes = listedAttributes(h)
 	tallies := velocity.Tallies{Engine: h.Client, Heads: &velocity.Heads{}, Retention: e.Retention}
-	e.Tally = func(r contract.TallyRequest) (executor.Count, error) {
-		query, err := tallies.Parse(r)
-		return query.Count, err
-	}
+	e.Tally = func(r contract.TallyRequest) (executor.Tally, error) { return tallies.Parse(r) }
+	e.Engine = h.Client
 	e.LoanCents = loanCentsAccounts(h)
 	e.BookReturn = newReturns(h, inbox.New(h.Client)).Book
 	debtors := &returns.Debtors{Read: h.archive.Debts, Now: h.now, Log: h.log}
@@ -53,8 +51,7 @@ func ownAccounts(h *Host, list func(config.Tenant) []string) func(tenant, accoun
 
 // incomeAccounts lists the accounts that get a tenant's fees and the cents of its loans.
 func incomeAccounts(t config.Tenant) []string {
-	accounts := slices.AppendSeq([]string{t.Hooks.Payer.FeeAccount, t.Hooks.Payee.FeeAccount}, maps.Values(t.Fees.Accounts))
-	return slices.AppendSeq(accounts, maps.Values(t.LoanCentsAccounts))
+	return slices.AppendSeq(t.FeeAccounts(), maps.Values(t.LoanCentsAccounts))
 }
 
 // suspenseAccounts returns the lookup of a tenant's suspense account for a currency.

@@ -3,11 +3,13 @@ package server
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"time"
 
 	"github.com/payhub/payhub/engine/bpmn"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/authoring/decisionlint"
 	"github.com/payhub/payhub/hub/internal/authoring/fieldlint"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/internal/ops"
@@ -37,28 +39,52 @@ func checkHookProcesses(tenants *tenant.Directory, name string, content []byte) 
 
 // hookProcesses returns the hooks that a tenant binds to processes.
 func hookProcesses(t tenant.Tenant) []contract.HookCall {
-	calls := slices.Concat(t.BoundHooks(contract.RolePayer), t.BoundHooks(contract.RolePayee))
-	return slices.DeleteFunc(calls, func(call contract.HookCall) bool { return call.Process == "" })
+	return slices.DeleteFunc(t.AllHooks(), func(call contract.HookCall) bool { return call.Process == "" })
 }
 
-// checkNewHooks rejects the bindings that next adds, if the operations store has a faulty process for one. Running hooks stay.
+// checkNewHooks rejects the bindings that next adds, if the operations store has a faulty model for one. Running hooks stay, unless the
+// tenant's fees get other ids, which they may read.
 func checkNewHooks(ctx context.Context, store *ops.Store, current, next *tenant.Directory) error {
 	var wrong []error
 	for _, t := range next.All() {
 		before, _ := current.Get(t.ID)
-		for _, call := range hookProcesses(t) {
-			isSame := func(old contract.HookCall) bool { return old.Process == call.Process && old.Hook == call.Hook }
-			if store == nil || slices.ContainsFunc(hookProcesses(before), isSame) {
-				continue
+		for _, call := range t.AllHooks() {
+			isSame := func(old contract.HookCall) bool {
+				return old.Binding == call.Binding && old.Hook == call.Hook && slices.Equal(old.FeeIDs, call.FeeIDs)
 			}
-			p, err := latestProcess(ctx, store, call.Process)
-			if p != nil {
-				err = fieldlint.CheckHook(t, p)
+			if store != nil && !slices.ContainsFunc(before.AllHooks(), isSame) {
+				wrong = append(wrong, checkHookModel(ctx, store, t, call))
 			}
-			wrong = append(wrong, err)
 		}
 	}
 	return errors.Join(wrong...)
+}
+
+// checkHookModel returns nil for a hook that is not deployed.
+func checkHookModel(ctx context.Context, store *ops.Store, t tenant.Tenant, call contract.HookCall) error {
+	if call.Process != "" {
+		p, err := latestProcess(ctx, store, call.Process)
+		if p == nil {
+			return err
+		}
+		return fieldlint.CheckHook(t, p)
+	}
+	finder := ops.NewFinder(store)
+	found, err := finder.Decisions(ctx, ops.Terms{All: []ops.Term{
+		{Field: "decisionDefinitionId", Operator: ops.Equal, Values: []any{call.Decision}},
+		{Field: "isLatestVersion", Operator: ops.Equal, Values: []any{true}},
+	}}, ops.Page{Limit: 1})
+	if err != nil || len(found.Items) == 0 {
+		return err
+	}
+	text, err := finder.DecisionXML(ctx, found.Items[0].RequirementsKey)
+	if err == nil {
+		err = decisionlint.CheckFees(t, []byte(text))
+	}
+	if err != nil {
+		return fmt.Errorf("the decision %q: %w", call.Decision, err)
+	}
+	return nil
 }
 
 // latestProcess returns nil for a process that is not deployed.

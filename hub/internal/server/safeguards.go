@@ -1,13 +1,16 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"time"
 
+	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/hub/internal/execution/executor"
 	"github.com/payhub/payhub/hub/internal/execution/places"
 	"github.com/payhub/payhub/hub/internal/execution/receipts"
 	"github.com/payhub/payhub/hub/internal/orders/batch"
@@ -109,6 +112,21 @@ func (s safeguards) TakeBack(ctx context.Context, p *payment.Payment) error {
 	return err
 }
 
+func (s safeguards) StartHooks(ctx context.Context, owner int64, p *payment.Payment) error {
+	unstarted, err := newScreener(s.host).StartCommitted(ctx, p)
+	for _, hook := range unstarted { // The error names no hook, because the payment's tenant reads it.
+		reason := hook.Reason + ". The payment stands, and the hook starts once a process with that id is deployed"
+		err = cmp.Or(s.openException(ctx, hook.Tenant, p, executor.MessageStartFailed, reason), errors.New("its process is not deployed"))
+	}
+	if err != nil {
+		return err
+	}
+	_, _, err = s.host.Client.AppendJournal(ctx, sdk.Append{
+		Instance: owner, Name: payment.EntryHooksStarted, Variables: struct{}{}, Unique: true,
+	})
+	return err
+}
+
 func (s safeguards) takeBacks() starts.TakeBacks {
 	return starts.TakeBacks{Client: s.host.Client, Refunds: s.host.refunds, Counter: newGrantCounter(s.host), Archive: s.host.archive}
 }
@@ -135,6 +153,10 @@ func (s safeguards) CheckDenied(ctx context.Context, p *payment.Payment, r payme
 }
 
 func (s safeguards) OpenException(ctx context.Context, p *payment.Payment, name, reason string) error {
+	return s.openException(ctx, p.Terms.Owner(), p, name, reason)
+}
+
+func (s safeguards) openException(ctx context.Context, tenant string, p *payment.Payment, name, reason string) error {
 	t := p.Terms
 	variables, err := json.Marshal(map[string]string{"reason": reason})
 	if err != nil {
@@ -142,7 +164,7 @@ func (s safeguards) OpenException(ctx context.Context, p *payment.Payment, name,
 	}
 	key := journal.KeyOf(t)
 	_, err = inbox.New(s.host.Client).Receive(ctx, contract.Inbound{
-		Tenant: t.Owner(), Channel: contract.ChannelOperator, Source: "payment " + t.TransactionID, Name: name, Key: t.TransactionID,
+		Tenant: tenant, Channel: contract.ChannelOperator, Source: "payment " + t.TransactionID, Name: name, Key: t.TransactionID,
 		ID: journal.TransactionID(t.TransactionID, name, reason), Variables: variables, Raw: contract.RawMessage{Body: reason},
 		Aliases: []contract.Alias{{API: key.API, Key: key.Key}}, Facts: contract.Facts{State: "needs an operator"},
 	})

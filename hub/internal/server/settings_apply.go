@@ -27,6 +27,9 @@ func (f *follower) Propose(ctx context.Context, c settings.Change) (settings.Cha
 	if err := next.CheckReferences(settingsKinds); err != nil {
 		return c, f.reject(err)
 	}
+	if err := f.checkFormat(ctx, next); err != nil {
+		return c, err
+	}
 	history, err := f.History(ctx)
 	if err != nil {
 		return c, err

@@ -3,6 +3,7 @@ package server
 import (
 	"context"
 	"slices"
+	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/internal/execution/executor"
@@ -22,7 +23,13 @@ func serveStarts(h *Host, models *deployed.Models) error {
 	}
 	service := &starts.Service{
 		Client: h.Client, Orders: h.intake, Grants: grants, Models: models, Retention: h.Engine.Idempotency.Retention,
-		Counter: newGrantCounter(h), Screen: newScreener(h).Screen,
+		Counter: newGrantCounter(h), Screen: newScreener(h).Screen, Keeps: h.archive.Keeps,
+	}
+	if h.isMocked() { // A scenario's case has no store, and its starts must not fail where those of the hub would not.
+		kept := h.Operations.Retention
+		service.Keeps = func(from time.Time) bool {
+			return h.Operations.Store != "none" && (kept == 0 || h.now().Sub(from) < kept)
+		}
 	}
 	requests := request.Handlers(h.starter, h.intake.Tenants, h.intake.Archive, service)
 	h.workers.serve("requests", slices.Concat(requests, service.Handlers(), []sdk.Handler{asks.Handler(h.Client)}))

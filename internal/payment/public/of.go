@@ -32,7 +32,7 @@ func Of(p *payment.Payment, v Viewer) Payment {
 	if shown.NextAction == nil {
 		shown.NextAction = v.nextQuestion(p)
 	}
-	shown.Grant, shown.FailedStarts = t.Granted().Grant, v.failedStarts(p)
+	shown.Effects = Effects{Grant: t.Granted().Grant, FailedStarts: v.failedStarts(p), Products: v.products(p)}
 	shown.Links.StartedBy, shown.Links.Started = v.startedBy(p, sight), v.started(p, sight)
 	if !sight.Order || shown.Links.Original != "" { // A payee does not learn where its payer lives, even by a refund.
 		shown.From.Address, shown.To.Address = contract.Address{}, contract.Address{}

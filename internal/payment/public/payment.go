@@ -27,10 +27,7 @@ type Payment struct {
 	Failure *Failure `json:"failure,omitempty"`
 	// MayRepeat is true while the flow of an ABORTED collection may still collect its money by a repeat.
 	MayRepeat bool `json:"mayRepeat,omitempty"`
-	// Grant is the named grant under which a flow has started the payment.
-	Grant string `json:"grant,omitempty"`
-	// FailedStarts are the payments that the flow has tried to start from this one's money, and that have moved none.
-	FailedStarts []FailedStart `json:"failedStarts,omitempty"`
+	Effects
 	// InSuspense is true while some of the payee's money is in a suspense account. [Of] knows only that it went there.
 	InSuspense bool `json:"inSuspense,omitempty"`
 	// Refunded is the sum of the COMMITTED refunds, which [Of] does not know. Returned is that of the booked returns.
@@ -43,6 +40,15 @@ type Payment struct {
 	CreatedBy   string          `json:"createdBy,omitempty"`
 	CreatedAt   time.Time       `json:"createdAt,omitzero"`
 	CompletedAt time.Time       `json:"completedAt,omitzero"`
+}
+
+// Effects are what flows and hooks have done with a payment.
+type Effects struct {
+	// Grant is the named grant under which a flow has started the payment.
+	Grant string `json:"grant,omitempty"`
+	// FailedStarts are the payments that the flow or a hook has tried to start, and that have moved no money.
+	FailedStarts []FailedStart `json:"failedStarts,omitempty"`
+	Products     []Product     `json:"products,omitempty"`
 }
 
 // Order is what a caller states, and the payment repeats.

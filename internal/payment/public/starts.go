@@ -34,17 +34,25 @@ func (v Viewer) started(p *payment.Payment, sight Sight) (ids []string) {
 	return ids
 }
 
-// failedStarts lists those from the viewer's own credits, and under its grants. Their reasons may be about that account, so the other
-// party does not get them.
+// seesAttempt is true for the starts from the viewer's own credits, and under its grants. The reason of a failure may be about that
+// account, so the other party does not get it.
+func (v Viewer) seesAttempt(p *payment.Payment, a payment.StartAttempt) bool {
+	from := p.Leg(a.Leg)
+	ownsLeg := from != nil && v.owns(*from)
+	if a.IsByHook() {
+		return ownsLeg
+	}
+	isOthersGrant := a.Grant != "" && from != nil && from.Tenant != p.Terms.Owner()
+	return v.isWholeTenant(p.Terms.Owner()) || ownsLeg && !isOthersGrant
+}
+
+func (v Viewer) isWholeTenant(tenant string) bool {
+	return len(v.Accounts) == 0 && v.owns(payment.Leg{Place: payment.Place{Tenant: tenant}})
+}
+
 func (v Viewer) failedStarts(p *payment.Payment) (failed []FailedStart) {
 	for _, a := range p.Flow.Starts.Attempts {
-		if !a.Failed() {
-			continue
-		}
-		from := p.Leg(a.Leg)
-		isTenants := len(v.Accounts) == 0 && v.owns(payment.Leg{Place: payment.Place{Tenant: p.Terms.Owner()}})
-		isOthersGrant := a.Grant != "" && from != nil && from.Tenant != p.Terms.Owner()
-		if isTenants || from != nil && v.owns(*from) && !isOthersGrant {
+		if a.Failed() && v.seesAttempt(p, a) {
 			failure := Failure{Code: a.Failure.Code, Message: a.Failure.Reason}
 			failed = append(failed, FailedStart{Name: a.Name, Payment: a.TransactionID, Failure: failure})
 		}

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"slices"
 
 	"github.com/payhub/payhub/engine/dmn"
 	"github.com/payhub/payhub/engine/feel"
@@ -54,7 +55,7 @@ func CheckDeployment(tenants *tenant.Directory, name string, content []byte) err
 	}
 	samples := hooks.Samples()
 	for _, t := range tenants.All() {
-		samples["hook"]["payment"] = withOwnFields(hooks.SampleWith(t.Checks.AccountAttributes), content)
+		samples["hook"]["payment"] = withOwnFields(hooks.SampleWith(t.Checks.AccountAttributes, t.FeeIDs()), content)
 		uses := decisionUses(t)
 		for _, d := range model.Decisions {
 			use, bound := uses[d.ID]
@@ -68,6 +69,17 @@ func CheckDeployment(tenants *tenant.Directory, name string, content []byte) err
 			if err != nil {
 				return fmt.Errorf("'%s' cannot be a %s of tenant %q: %w", name, use, t.ID, err)
 			}
+		}
+	}
+	return nil
+}
+
+// CheckFees rejects a DMN file that reads a fee which a tenant does not have.
+func CheckFees(t tenant.Tenant, content []byte) error {
+	known := append(t.FeeIDs(), contract.FeeTariff, contract.FeePayeeTariff)
+	for _, id := range feesIn(content) {
+		if !slices.Contains(known, id) {
+			return fmt.Errorf("it reads payment.fees.%s, and tenant %q has no fee with that id", id, t.ID)
 		}
 	}
 	return nil
@@ -88,7 +100,7 @@ func withOwnFields(sample map[string]any, content []byte) map[string]any {
 // decisionUses returns how a tenant uses its decisions, by their ids.
 func decisionUses(t tenant.Tenant) map[string]string {
 	uses := map[string]string{}
-	for _, call := range append(t.BoundHooks(contract.RolePayer), t.BoundHooks(contract.RolePayee)...) {
+	for _, call := range t.AllHooks() {
 		uses[call.Decision] = "hook"
 	}
 	for _, route := range t.Routes {

@@ -43,15 +43,26 @@ func Warnings(model *dmn.Model, content []byte) (warnings []string, err error) {
 	return slices.Compact(warnings), err
 }
 
-// HookSample returns the input of a hook whose tenant lists every attribute that a DMN file reads.
+// HookSample returns the input of a hook whose tenant has every attribute and fee that a DMN file reads.
 func HookSample(content []byte) decision.Input {
 	var names []string
 	for _, read := range AttributesIn(content) {
 		names = append(names, read.Name)
 	}
 	sample := hooks.Samples()["hook"]
-	sample["payment"] = hooks.SampleWith(names)
+	sample["payment"] = hooks.SampleWith(names, feesIn(content))
 	return sample
+}
+
+// feesIn lists the ids of the fees that a valid DMN file reads.
+func feesIn(content []byte) (ids []string) {
+	paths, _ := paymentPaths(content) // the file has been parsed
+	for _, path := range paths {
+		if len(path) > 2 && path[1] == hooks.FieldFees {
+			ids = append(ids, path[2])
+		}
+	}
+	return ids
 }
 
 // AttributesIn lists the attributes of accounts that a valid DMN file reads.

@@ -41,7 +41,7 @@ func TestLintFindsFieldsThatNoHookGets(t *testing.T) {
 func TestLintKnowsTheFieldsThatTheFlowGivesAHook(t *testing.T) {
 	flow, _ := flows.Find(contract.PaymentChecks)
 	input := regexp.MustCompile(`source="=\{(.*)\}" target="payment"`).FindSubmatch(flow.BPMN())
-	given := []string{"accountAttributes", "origin"} // They differ by the side, so they are added for each hook.
+	given := []string{"accountAttributes", "fees", "origin"} // They differ by the side, so they are added for each hook.
 	for entry := range strings.SplitSeq(string(input[1]), ", ") {
 		name, _, _ := strings.Cut(entry, ":")
 		given = append(given, name)

@@ -41,10 +41,12 @@ func readsPayment(p *bpmn.Process) bool {
 func likelyScope(p *bpmn.Process, isFlow bool) scope {
 	own := assignmentsOf(p).names
 	switch {
+	case isFlow && hasTasksOfHook(p):
+		return hookScope(contract.HookCommitted, p)
 	case isFlow:
 		return scope{known: withFacts(ofFlow(), p), hasFacts: true}
 	case own["allowed"] && readsPayment(p):
-		return hookScope(contract.HookScreening)
+		return hookScope(contract.HookScreening, p)
 	case !readsPayment(p):
 		return scope{known: variables{}}
 	}
@@ -57,11 +59,11 @@ func likelyScope(p *bpmn.Process, isFlow bool) scope {
 
 // CheckHook returns an error if a tenant binds the process as a hook, and it has a finding as that hook.
 func CheckHook(t tenant.Tenant, p *bpmn.Process) error {
-	for _, call := range slices.Concat(t.BoundHooks(contract.RolePayer), t.BoundHooks(contract.RolePayee)) {
+	for _, call := range t.AllHooks() {
 		if call.Process != p.ID {
 			continue
 		}
-		found := findings(p, hookScope(call.Hook))
+		found := append(findings(p, withFees(hookScope(call.Hook, p), call)), forbiddenTasks(p, call.Hook)...)
 		for _, f := range p.Formulas() {
 			found = append(found, located(p, f.Element, Unlisted(t, AttributesIn(f.Expr.Source()))...)...)
 		}
@@ -72,9 +74,13 @@ func CheckHook(t tenant.Tenant, p *bpmn.Process) error {
 	return nil
 }
 
-func hookScope(hook string) scope {
+func hookScope(hook string, p *bpmn.Process) scope {
 	const closed = "a hook does not get that variable, and this process does not set it"
-	return scope{known: ofHook(hook), closed: closed, hasFacts: hook != contract.HookNotification}
+	known := withFacts(ofHook(hook), p)
+	if hook == contract.HookCommitted {
+		known[contract.VarStartedPayment] = ofFlow()[contract.VarStartedPayment]
+	}
+	return scope{known: known, closed: closed, hasFacts: hook != contract.HookNotification}
 }
 
 func located(p *bpmn.Process, id string, problems ...string) (found []string) {

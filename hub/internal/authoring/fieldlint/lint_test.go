@@ -115,9 +115,9 @@ func TestOnlyATenantsOwnHookIsRejected(t *testing.T) {
 		hooks    contract.RoleHooks
 		rejected bool
 	}{
-		{contract.RoleHooks{Screening: contract.Binding{Process: "p"}}, true},
-		{contract.RoleHooks{Screening: contract.Binding{Process: "other"}}, false},
-		{contract.RoleHooks{Notification: contract.Binding{Process: "p"}}, false},
+		{contract.RoleHooks{Screening: []contract.Binding{{Process: "p"}}}, true},
+		{contract.RoleHooks{Screening: []contract.Binding{{Process: "other"}}}, false},
+		{contract.RoleHooks{Notification: []contract.Binding{{Process: "p"}}}, false},
 	} {
 		err := fieldlint.CheckHook(tenant.Tenant{ID: "a", Hooks: contract.Hooks{Payer: c.hooks}}, p)
 		if (err != nil) != c.rejected {

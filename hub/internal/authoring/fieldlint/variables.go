@@ -58,7 +58,9 @@ func ofHook(hook string) variables {
 	subject := withStates(schema.For[payment.Event]())
 	if hook != contract.HookNotification {
 		// A process gets the whole instruction, and a decision only the part that the sample has.
-		subject = with(shapeOf(hooks.SamplePayment()), variables{"instruction": schema.For[contract.Instruction]()})
+		subject = with(shapeOf(hooks.SamplePayment()), variables{
+			"instruction": schema.For[contract.Instruction](), hooks.FieldFees: object(nil), // Only a tenant's settings have the ids.
+		})
 	}
 	return variables{"payment": subject, "role": oneOf(contract.RolePayer, contract.RolePayee), record.StrictVariable: anything}
 }

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 
 	"github.com/payhub/payhub/engine/bpmn"
 	"github.com/payhub/payhub/flows/contract"
@@ -35,26 +34,37 @@ func (w *warnings) checkStartTarget(e *bpmn.Element) {
 	}
 }
 
-// checkOwnFlow finds the tasks that only a payment's own flow may use, in a process that is none.
-func (w *warnings) checkOwnFlow(p *bpmn.Process, isCalled bool, find Finder) {
-	mayPay := sync.OnceValue(func() bool { return newModel(p, find).mayPay() })
+// LintFixedGrants returns a warning for each start that comes before the hold, although a fixed account pays its grant. fixed has the
+// names of the process's grants with such an account.
+func LintFixedGrants(p *bpmn.Process, fixed []string, find Finder) []string {
+	var w warnings
+	for _, e := range p.Elements {
+		name := startLiteral(e, "grant")
+		if !slices.Contains(fixed, name) {
+			continue
+		}
+		m := newModel(p, find)
+		after := m.newSearch(nil)
+		after.leave(e)
+		isLater := func(hold *bpmn.Element) bool { return after.entered[hold] }
+		if slices.ContainsFunc(m.with(contract.StepReserve, contract.StepTransfer), isLater) {
+			w.add(e, "a fixed account pays the grant %q, so the start is not admitted until the payment is COMMITTED: "+
+				"move it after the transfer, or into a committed hook", name)
+		}
+	}
+	return w
+}
+
+// checkCalled finds the tasks that only a payment's own flow and its hooks may use, in a process that another one calls.
+func (w *warnings) checkCalled(p *bpmn.Process) {
 	for _, e := range p.Elements {
 		step := stepOf(e)
 		namesGrant := step == contract.JobPaymentStart && mapsField(e, "grant")
-		const rule = "only a payment's own flow may read a balance or a tally, or name a grant"
-		switch {
-		case !namesGrant && step != contract.JobPaymentBalance && step != contract.JobPaymentTally:
-		case isCalled:
-			w.add(e, "%s, so it raises an incident in a called process: move the task to the caller", rule)
-		case !mayPay():
-			w.add(e, "%s, so it raises an incident in a hook or any other process: move the task to a flow that pays", rule)
+		if namesGrant || step == contract.JobPaymentBalance || step == contract.JobPaymentTally {
+			w.add(e, "only a payment's own flow and its hooks may read a balance or a tally, or name a grant, "+
+				"so it raises an incident in a called process: move the task to the caller")
 		}
 	}
-}
-
-// mayPay reports whether a model has a step of a payment, or calls a process that is not known and so may have one.
-func (m *model) mayPay() bool {
-	return len(m.with(contract.PaymentSteps()...)) > 0 || m.callsUnknown()
 }
 
 func (m *model) callsUnknown() bool {

@@ -33,8 +33,8 @@ func TestLintKnowsWhereAGrantOrAFactMayStand(t *testing.T) {
 		{[]*bpmn.Process{process(t, "p", "start call task", catchAll, call("elsewhere"), tally)}, ""},
 		{[]*bpmn.Process{flow(startWith())}, "request.grant or request.payee"},
 		{[]*bpmn.Process{flow(startWith("grant", "payee.fspId"))}, "remove either"},
-		{[]*bpmn.Process{hook(startWith("grant"))}, "in a hook"},
-		{[]*bpmn.Process{hook(tally)}, "in a hook"},
+		{[]*bpmn.Process{hook(startWith("grant"))}, ""},
+		{[]*bpmn.Process{hook(tally)}, ""},
 		{[]*bpmn.Process{flow(balance), caller}, "in a called process"},
 	} {
 		got := Lint(c.processes)[c.processes[0]]

@@ -35,7 +35,9 @@ func Lint(processes []*bpmn.Process) map[*bpmn.Process][]string {
 			}
 		}
 		w.checkStartNames(p)
-		w.checkOwnFlow(p, called[p.ID], find)
+		if called[p.ID] {
+			w.checkCalled(p)
+		}
 		if !called[p.ID] && isFlow[p] {
 			m := newModel(p, find)
 			w.checkElements(m)
@@ -151,7 +153,10 @@ func (w *warnings) checkElements(m *model) {
 		if slices.Contains(forbidden, string(step)) {
 			w.add(e, "%s would move money outside the legs, so it raises an incident in a flow with money tasks: use a money task", step)
 		}
-		if isMoneyTask(e) && step != contract.StepSettle && uncaught[e] {
+		// A tally throws no error. A process that asks and cannot pay is a hook, whose errors the flow payment-checks catches.
+		isCaught := step == contract.JobPaymentAsk && len(m.with(contract.PaymentSteps()...)) == 0 && !m.callsUnknown()
+		mayThrow := isMoneyTask(e) && step != contract.StepSettle && step != contract.JobPaymentTally && !isCaught
+		if mayThrow && uncaught[e] {
 			w.add(e, "a rejection of %s can become an incident: catch it with an error event that has no code", step)
 		}
 	}

@@ -126,7 +126,7 @@ func balanceTask() task {
 		text: "Reads an account of the payer or the payee, after the task that looks up the parties. It sets the variable `balance`, " +
 			"which has what is `available`, the `currency` and the account's `attributes`.",
 		request: schema.For[contract.BalanceRequest](),
-		errors: "`NOT_ADMITTED` if the party has no such account at the flow's tenant; `INVALID_REQUEST`; the code of the account system; " +
+		errors: "`NOT_ADMITTED` if the party has no such account at the task's tenant; `INVALID_REQUEST`; the code of the account system; " +
 			"`TIMEOUT` if the payment expires during an outage.",
 	}
 }

@@ -99,7 +99,7 @@ func (r *run) planStart(ctx context.Context, w *work, request starts.Request, id
 				others = append(others, other.plan.Start.Draw)
 			}
 		}
-		return starts.FromLeg(parent, request, id, others)
+		return starts.FromLeg(parent, parent.Terms.Owner(), request, id, others)
 	}
 	var tenants []config.Tenant
 	for _, id := range sortedKeys(r.Setup.Tenants) {

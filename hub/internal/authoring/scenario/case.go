@@ -145,9 +145,11 @@ func (r *run) step(ctx context.Context, s step) []string {
 			_, err = r.engine.send(-1, record.MessagePublish, message)
 		}
 	case s.Pay != nil:
-		err = r.pay(ctx, s.Pay.over(r.Setup.Payment))
+		for _, p := range s.payments(r.Setup.Payment) {
+			err = cmp.Or(err, r.pay(ctx, p))
+		}
 	case s.Refund != nil:
-		err = r.refund(ctx, s.Refund.Amount)
+		err = r.refund(ctx, *s.Refund)
 	case s.Confirm != nil:
 		err = r.confirm(ctx, *s.Confirm)
 	case s.Decide != "":

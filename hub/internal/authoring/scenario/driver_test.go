@@ -161,13 +161,17 @@ func (d *Driver) step(s step) {
 	case s.Advance != "":
 		wait, _ = time.ParseDuration(s.Advance) // The scenario has passed.
 	case s.Pay != nil:
-		d.pay(s.Pay.over(d.run.Setup.Payment))
+		for _, p := range s.payments(d.run.Setup.Payment) {
+			d.pay(p)
+		}
 	case s.Refund != nil:
 		original := d.run.refundable()
 		paid, err := d.run.read(d.t.Context(), original)
 		d.must(err)
 		amount, _, _ := strings.Cut(s.Refund.Amount, " ")
-		d.order(paid.Terms.PayeeTenant, "/v1/payments/"+original.key.Key+"/refunds", withoutEmpty(object{"amount": amount}))
+		body := withoutEmpty(object{"amount": amount})
+		body["returnFees"] = s.Refund.ReturnFees
+		d.order(paid.Terms.PayeeTenant, "/v1/payments/"+original.key.Key+"/refunds", body)
 	case s.Confirm != nil:
 		d.listPayments()
 		q := d.run.questions(d.t.Context())[0]

@@ -117,6 +117,23 @@ type paymentSpec struct {
 	Caller      string `yaml:"caller"`
 }
 
+// payStep is one entry of the step pay. All its payments are accepted before any of them runs.
+type payStep struct {
+	Payment paymentSpec `yaml:",inline"`
+	Times   *int        `yaml:"times"`
+}
+
+// maxTimes bounds the payments of one entry.
+const maxTimes = 1000
+
+// payments lists those that a step orders, with what they leave out taken from the case's payment.
+func (s step) payments(usual paymentSpec) (all []paymentSpec) {
+	for _, entry := range s.Pay {
+		all = append(all, slices.Repeat([]paymentSpec{entry.Payment.over(usual)}, *cmp.Or(entry.Times, new(1)))...)
+	}
+	return all
+}
+
 // over returns the payment with what it leaves out taken from another.
 func (p paymentSpec) over(below paymentSpec) paymentSpec {
 	return paymentSpec{
@@ -162,15 +179,18 @@ type step struct {
 		Key       string `yaml:"key"`
 		Variables object `yaml:"variables"`
 	} `yaml:"publish"`
-	Respond map[string]response `yaml:"respond"`
-	Decide  contract.Decision   `yaml:"decide"`
-	Cancel  bool                `yaml:"cancel"`
-	Confirm *confirmation       `yaml:"confirm"`
-	Pay     *paymentSpec        `yaml:"pay"`
-	Refund  *struct {
-		Amount string `yaml:"amount"`
-	} `yaml:"refund"`
-	Expect *expectation `yaml:"expect"`
+	Respond map[string]response       `yaml:"respond"`
+	Decide  contract.Decision         `yaml:"decide"`
+	Cancel  bool                      `yaml:"cancel"`
+	Confirm *confirmation             `yaml:"confirm"`
+	Pay     contract.Entries[payStep] `yaml:"pay"`
+	Refund  *refundStep               `yaml:"refund"`
+	Expect  *expectation              `yaml:"expect"`
+}
+
+type refundStep struct {
+	Amount     string `yaml:"amount"`
+	ReturnFees bool   `yaml:"returnFees"`
 }
 
 type legExpectation struct {
@@ -292,6 +312,9 @@ func (c *testCase) validate() error {
 			reason, _, _ := strings.Cut(yaml.FormatError(misfit, false, false), "\n")
 			return fmt.Errorf("%s; most of a tenant's keys need settings", reason)
 		}
+		if h := c.Setup.Tenants[id].Hooks; h != nil && len(h.Payer.Committed)+len(h.Payee.Committed) > 0 && c.Setup.Settings == "" {
+			return errors.New("a committed hook needs settings")
+		}
 	}
 	if c.Setup.Payment.Amount == "" && c.Setup.Flow == "" && !orders {
 		return errors.New("it starts nothing: set payment.amount, such as 10.50 USD, or flow")
@@ -324,6 +347,9 @@ func (s step) validate(in setup) error {
 	}
 	if !slices.Contains([]contract.Decision{"", contract.DecideDone, contract.DecideRejected, contract.DecideRetry}, s.Decide) {
 		return fmt.Errorf("decide %q must be done, rejected or retry", s.Decide)
+	}
+	if slices.ContainsFunc(s.Pay, func(p payStep) bool { return p.Times != nil && (*p.Times < 1 || *p.Times > maxTimes) }) {
+		return fmt.Errorf("pay: times must be 1 to %d", maxTimes)
 	}
 	for _, r := range s.Respond {
 		return cmp.Or(r.validate(), in.validateUser(r))

@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync/atomic"
 
 	"github.com/payhub/payhub/engine/bpmn"
 	"github.com/payhub/payhub/engine/feel"
@@ -14,6 +15,7 @@ import (
 type nulls struct {
 	causes    []nullCause
 	evaluated []evaluatedNull // in the current batch
+	isProbing atomic.Bool
 }
 
 // nullCause is why an expression of the author's has met a null.
@@ -51,7 +53,8 @@ func (r *run) noteNull(process, element, text string) {
 type evaluatedNull struct{ source, text string }
 
 func (r *run) observeWarning(source string, cause feel.Warning) {
-	if source != "" && !isExpected(source, cause) { // The search for secrets evaluates parts of expressions, which have no source.
+	// The search for secrets evaluates parts of expressions, which have no source.
+	if source != "" && !r.nulls.isProbing.Load() && !isExpected(source, cause) {
 		r.nulls.evaluated = append(r.nulls.evaluated, evaluatedNull{source, cause.MessageWithValues()})
 	}
 }

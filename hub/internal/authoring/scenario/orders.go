@@ -179,7 +179,7 @@ func (r *run) labels() (l labels, err error) {
 }
 
 // refund has the payee's tenant give back the case's latest payment. An empty amount is all of it.
-func (r *run) refund(ctx context.Context, amount string) error {
+func (r *run) refund(ctx context.Context, wanted refundStep) error {
 	original := r.refundable()
 	paid, err := r.read(ctx, original)
 	if err != nil {
@@ -190,8 +190,9 @@ func (r *run) refund(ctx context.Context, amount string) error {
 		return errors.New("refund needs an earlier payment to an account of a tenant")
 	}
 	o := intake.RefundOrder{Envelope: r.envelope(payee), SharedKey: true, Of: original.key.Key, Original: paid.Payment}
-	if amount != "" {
-		part, err := parseAmount(amount)
+	o.ReturnFees = wanted.ReturnFees
+	if wanted.Amount != "" {
+		part, err := parseAmount(wanted.Amount)
 		if err != nil {
 			return fmt.Errorf("refund: %w", err)
 		}

@@ -39,16 +39,23 @@ type router struct{ run *run }
 
 // Submit implements gateway.Router.
 func (r router) Submit(_ context.Context, _ int32, command record.Record) (record.Record, error) {
-	if evaluation, ok := command.Value.(*record.DecisionEvaluation); ok && len(r.run.Setup.Mocks[evaluation.DecisionID]) > 0 {
+	switch evaluation, ok := command.Value.(*record.DecisionEvaluation); {
+	case ok && len(r.run.Setup.Mocks[evaluation.DecisionID]) > 0:
 		return r.mockDecision(evaluation)
+	case ok && isProbe(evaluation):
+		r.run.nulls.isProbing.Store(true)
+		defer r.run.nulls.isProbing.Store(false)
 	}
 	return r.run.engine.submit(command)
 }
 
+// isProbe reports whether the hub only checks that a decision is deployed. Every input is null then.
+func isProbe(request *record.DecisionEvaluation) bool { return len(request.Variables) == 0 }
+
 func (r router) mockDecision(request *record.DecisionEvaluation) (record.Record, error) {
 	result := &record.DecisionEvaluation{DecisionID: request.DecisionID}
 	evaluated := record.Record{Type: record.Event, Value: result}
-	if len(request.Variables) == 0 { // The hub only probes whether it is deployed.
+	if isProbe(request) {
 		return evaluated, nil
 	}
 	mock, _ := r.run.mocked(request.DecisionID, false)

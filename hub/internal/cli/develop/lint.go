@@ -83,7 +83,7 @@ func CheckSettings(files []lint.File, settings string) error {
 	if err != nil {
 		return kit.Failed("lint", "--settings: "+err.Error(), "")
 	}
-	granted := map[string][]string{}
+	granted, fixed := map[string][]string{}, map[string][]string{}
 	var tenants []lint.Tenant
 	var pinned []string
 	for _, t := range loaded.Hub.Tenants {
@@ -94,16 +94,25 @@ func CheckSettings(files []lint.File, settings string) error {
 		pinned = slices.AppendSeq(pinned, maps.Keys(pins))
 		binds := slices.Collect(maps.Values(flows))
 		for _, role := range []config.RoleHooks{t.Hooks.Payer, t.Hooks.Payee} {
-			binds = append(binds, role.Screening.Process, role.Screening.Decision, role.Fees.Process, role.Fees.Decision)
+			for _, entry := range slices.Concat(role.Screening, role.Committed) {
+				binds = append(binds, entry.Process, entry.Decision)
+			}
+			for _, entry := range role.Fees {
+				binds = append(binds, entry.Process, entry.Decision)
+			}
 		}
 		tenants = append(tenants, lint.Tenant{ID: t.ID, Binds: binds, Attributes: server.AccountAttributes(t)})
 		for _, g := range t.Grants {
 			if g.Name != "" {
 				granted[g.Process] = append(granted[g.Process], g.Name)
 			}
+			if g.Name != "" && g.From.Account != "" {
+				fixed[g.Process] = append(fixed[g.Process], g.Name)
+			}
 		}
 	}
 	lint.CheckGrants(files, granted)
+	lint.CheckFixedGrants(files, fixed)
 	lint.CheckAttributes(files, tenants)
 	lint.CheckPins(files, pinned)
 	return nil

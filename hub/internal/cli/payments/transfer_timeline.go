@@ -95,6 +95,7 @@ func printTimeline(w io.Writer, t backoffice.Timeline) {
 	if t.Incomplete {
 		fmt.Fprintln(w, "a part of the timeline could not be read")
 	}
+	printProducts(w, t.Products)
 	rows = nil
 	for _, start := range t.FailedStarts {
 		rows = append(rows, []string{start.Name, start.Payment, string(start.Failure.Code), start.Failure.Message})

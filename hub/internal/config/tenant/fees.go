@@ -35,6 +35,15 @@ func (t Tenant) FeeAccount(currency string) string {
 	return cmp.Or(t.Fees.Accounts[currency], t.Hooks.Payer.FeeAccount)
 }
 
+// IsFeeAccount reports whether an account gets any of the tenant's fees.
+func (t Tenant) IsFeeAccount(account string) bool {
+	accounts := slices.AppendSeq([]string{t.Hooks.Payer.FeeAccount}, maps.Values(t.Fees.Accounts))
+	for _, entry := range slices.Concat(t.Hooks.Payer.Fees, t.Hooks.Payee.Fees) {
+		accounts = slices.AppendSeq(accounts, maps.Values(entry.Accounts))
+	}
+	return slices.Contains(accounts, account)
+}
+
 func (f Fees) check() error {
 	if !f.Rounding.Valid() {
 		return fmt.Errorf("fees.rounding is %q: use half-up, half-even, up or down", f.Rounding)

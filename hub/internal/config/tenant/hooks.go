@@ -1,11 +1,19 @@
 package tenant
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/payment"
 )
+
+// maxHookEntries bounds a list, because every job of a payment carries its hooks.
+const maxHookEntries = 16
 
 func (t Tenant) hooksOf(role string) contract.RoleHooks {
 	if role == contract.RolePayee {
@@ -14,37 +22,138 @@ func (t Tenant) hooksOf(role string) contract.RoleHooks {
 	return t.Hooks.Payer
 }
 
-// ChargesRefunds reports whether the tenant's fees hook for a role may charge a refund.
-func (t Tenant) ChargesRefunds(role string) bool { return t.hooksOf(role).Fees.Refunds }
+// FeesEntry returns the entry of one of the tenant's fees hooks.
+func (t Tenant) FeesEntry(call contract.HookCall) contract.FeesBinding {
+	for _, entry := range t.hooksOf(call.Role).Fees {
+		if feeID(entry, call.Role) == call.FeeID {
+			return entry
+		}
+	}
+	return contract.FeesBinding{}
+}
+
+// feeID returns the [contract.HookCall.FeeID] of an entry.
+func feeID(entry contract.FeesBinding, role string) string {
+	if entry.ID == contract.DefaultFeeID(role) {
+		return ""
+	}
+	return entry.ID
+}
+
+// FeeIDs lists the ids that the tenant has given to its fees, apart from the defaults.
+func (t Tenant) FeeIDs() (ids []string) {
+	for _, role := range []string{contract.RolePayer, contract.RolePayee} {
+		for _, entry := range t.hooksOf(role).Fees {
+			if id := feeID(entry, role); id != "" {
+				ids = append(ids, id)
+			}
+		}
+	}
+	return ids
+}
+
+// AllHooks lists the hooks that the tenant has bound for both roles.
+func (t Tenant) AllHooks() []contract.HookCall {
+	return slices.Concat(t.BoundHooks(contract.RolePayer), t.BoundHooks(contract.RolePayee))
+}
 
 // BoundHooks lists the hooks that the tenant has bound for a role, in the order in which they run.
 func (t Tenant) BoundHooks(role string) (bound []contract.HookCall) {
-	h := t.hooksOf(role)
-	for _, call := range []contract.HookCall{
-		{Hook: contract.HookScreening, Binding: h.Screening},
-		{Hook: contract.HookFees, Binding: contract.Binding{Process: h.Fees.Process, Decision: h.Fees.Decision}, FeeAccount: h.FeeAccount},
-		{Hook: contract.HookNotification, Binding: h.Notification},
-	} {
+	h, feeIDs := t.hooksOf(role), t.FeeIDs()
+	add := func(call contract.HookCall) {
 		if call.Binding != (contract.Binding{}) {
 			// Stored payments keep the checks that they were accepted with, so each call states its own.
-			call.Tenant, call.Role, call.Strict, call.StrictProcess = t.ID, role, true, call.Process != ""
+			call.Tenant, call.Role, call.Strict, call.StrictProcess, call.FeeIDs = t.ID, role, true, call.Process != "", feeIDs
 			bound = append(bound, call)
 		}
+	}
+	for _, entry := range h.Screening {
+		add(contract.HookCall{Hook: contract.HookScreening, Binding: entry})
+	}
+	for _, entry := range h.Fees {
+		binding := contract.Binding{Process: entry.Process, Decision: entry.Decision}
+		add(contract.HookCall{Hook: contract.HookFees, Binding: binding, FeeID: feeID(entry, role)})
+	}
+	for _, entry := range h.Committed {
+		add(contract.HookCall{Hook: contract.HookCommitted, Binding: entry})
+	}
+	for _, entry := range h.Notification {
+		add(contract.HookCall{Hook: contract.HookNotification, Binding: entry})
 	}
 	return bound
 }
 
+// HasProducts reports whether the tenant's hooks need [payment.Ruleset.Products].
+func (t Tenant) HasProducts() bool {
+	hasAccounts := func(entry contract.FeesBinding) bool { return len(entry.Accounts) > 0 }
+	return len(t.FeeIDs()) > 0 || slices.ContainsFunc([]contract.RoleHooks{t.Hooks.Payer, t.Hooks.Payee}, func(h contract.RoleHooks) bool {
+		return len(h.Screening) > 1 || len(h.Notification) > 1 || len(h.Committed) > 0 || slices.ContainsFunc(h.Fees, hasAccounts)
+	})
+}
+
 func (t Tenant) checkHooks() error {
-	for _, call := range append(t.BoundHooks(contract.RolePayer), t.BoundHooks(contract.RolePayee)...) {
-		switch {
-		case call.Process != "" && call.Decision != "":
-			return fmt.Errorf("hooks.%s.%s names both a process and a decision: remove one", call.Role, call.Hook)
-		case call.Hook == contract.HookNotification && call.Decision != "":
-			return fmt.Errorf("hooks.%s.%s must name a process, not a decision", call.Role, call.Hook)
+	switch {
+	case t.Hooks.Payee.FeeAccount != "":
+		return errors.New("hooks.payee.feeAccount is not supported: name the account in fees.accounts")
+	case len(t.Hooks.Payee.Fees) > 1:
+		return errors.New("hooks.payee.fees has several entries, and takes one, because a scheme's quote promises one fee")
+	}
+	var feeIDs []string
+	for _, role := range []string{contract.RolePayer, contract.RolePayee} {
+		h := t.hooksOf(role)
+		var fees []contract.Binding
+		for _, entry := range h.Fees {
+			fees = append(fees, contract.Binding{Process: entry.Process, Decision: entry.Decision})
+		}
+		err := cmp.Or(
+			checkEntries(contract.HookScreening, h.Screening), checkEntries(contract.HookFees, fees),
+			checkEntries(contract.HookCommitted, h.Committed), checkEntries(contract.HookNotification, h.Notification))
+		for _, entry := range h.Fees {
+			err = cmp.Or(err, checkFee(entry, role, feeIDs))
+			feeIDs = append(feeIDs, cmp.Or(entry.ID, contract.DefaultFeeID(role)))
+		}
+		if err != nil {
+			return fmt.Errorf("hooks.%s.%w", role, err)
 		}
 	}
-	if t.Hooks.Payee.FeeAccount != "" {
-		return errors.New("hooks.payee.feeAccount is not supported: name the account in fees.accounts")
+	return nil
+}
+
+func checkEntries(hook string, entries []contract.Binding) error {
+	if len(entries) > maxHookEntries {
+		return fmt.Errorf("%s has %d entries, and takes at most %d", hook, len(entries), maxHookEntries)
+	}
+	for i, entry := range entries {
+		switch {
+		case entry.Process != "" && entry.Decision != "":
+			return fmt.Errorf("%s names both a process and a decision: remove one", hook)
+		case entry.Decision != "" && !(contract.HookCall{Hook: hook}).IsCheck():
+			return fmt.Errorf("%s must name a process, not a decision", hook)
+		case entry == contract.Binding{} && len(entries) > 1: // A single empty entry leaves the hook unbound.
+			return fmt.Errorf("%s: entry %d names no process or decision", hook, i+1)
+		case hook != contract.HookFees && slices.Contains(entries[:i], entry):
+			return fmt.Errorf("%s names %q twice", hook, entry.Process+entry.Decision)
+		}
+	}
+	return nil
+}
+
+// checkFee validates the keys that only a fees hook has. taken has the ids of the tenant's earlier fees.
+func checkFee(entry contract.FeesBinding, role string, taken []string) error {
+	id := cmp.Or(entry.ID, contract.DefaultFeeID(role))
+	switch {
+	case slices.Contains(taken, id):
+		return fmt.Errorf("fees: two fees have the id %q: give each entry its own id", id)
+	case entry.Process+entry.Decision == "" && (entry.ID != "" || len(entry.Accounts) > 0):
+		return fmt.Errorf("fees: the entry %q names no process or decision", id)
+	}
+	if err := payment.CheckFeeID(id); err != nil && feeID(entry, role) != "" {
+		return fmt.Errorf("fees: the id %.40q is not valid: %w", id, err)
+	}
+	for _, currency := range slices.Sorted(maps.Keys(entry.Accounts)) {
+		if _, err := money.ParseCurrency(currency); err != nil {
+			return fmt.Errorf("fees: the accounts of %q: %w", id, err)
+		}
 	}
 	return nil
 }

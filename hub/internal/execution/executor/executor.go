@@ -159,7 +159,7 @@ func (e *Executor) execute(ctx context.Context, step contract.Step, journal Jour
 	if err != nil {
 		return Verdict{}, err
 	}
-	reopened, final := p.History.Reopened, p.History.Final
+	reopened, final, hooksWereDue := p.History.Reopened, p.History.Final, payment.AwaitsCommittedHooks(p)
 	if reopened > 0 {
 		if err := d.announceReopening(ctx); err != nil {
 			return d.wait(nil, time.Second, "the change of the payment's status cannot be announced: "+err.Error()), nil
@@ -174,6 +174,7 @@ func (e *Executor) execute(ctx context.Context, step contract.Step, journal Jour
 	}
 	v = withNotes(d, v)
 	d.leaveOpenForGrants(&v, final)
+	d.startCommittedHooks(ctx, &v, hooksWereDue)
 	if step != contract.StepSettle {
 		v.payment = p
 	}

@@ -7,26 +7,36 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"strings"
+	"time"
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/journal"
 )
 
 // Facts is what the executor needs for the tasks that read a balance or a tally.
 type Facts struct {
 	// AccountAttributes names the attributes that a tenant's limits, hooks and flows read. It may be nil.
 	AccountAttributes func(tenant string) []string
-	// AccountAt finds the account of a party's end, such as payer.savings.
-	AccountAt func(p *payment.Payment, end string) (payment.Leg, *payment.Rejection)
+	// AccountAt finds a tenant's account of a party's end, such as payer.savings.
+	AccountAt func(p *payment.Payment, tenant, end string) (payment.Leg, *payment.Rejection)
 	// Tally validates a request. It may be nil.
-	Tally func(contract.TallyRequest) (Count, error)
+	Tally func(contract.TallyRequest) (Tally, error)
+	// Engine finds the payment of a hook's separate instance. It may be nil.
+	Engine journal.Engine
 }
 
-// Count counts a payment once, and returns the tally at a time, in ms since the epoch.
-type Count = func(ctx context.Context, p *payment.Payment, now int64) (contract.Tally, error)
+// Tally is one tally of each tenant. Times are ms since the epoch.
+type Tally interface {
+	// Count counts a payment once, and returns the tally.
+	Count(ctx context.Context, tenant string, p *payment.Payment, now int64) (contract.Tally, error)
+	// Read counts nothing.
+	Read(ctx context.Context, tenant, currency string, now int64) (contract.Tally, error)
+}
 
 // factOutput has no report, because reading a fact changes nothing in the payment.
 type factOutput struct {
@@ -34,42 +44,35 @@ type factOutput struct {
 	Tally   *contract.Tally   `json:"tally,omitempty"`
 }
 
-// factHandler serves a task that only a payment's own flow may use. A hook may be another tenant's, and a called process may be a hook.
-func (e *Executor) factHandler(jobType string, read func(*delivery, context.Context) (factOutput, Verdict, error)) sdk.Handler {
-	return sdk.HandleWith(jobType, sdk.Handling[input, factOutput]{
-		Do: func(ctx context.Context, job sdk.Job[input]) sdk.Outcome[factOutput] {
-			in := job.Variables
-			if in.Journal.Step == 0 || job.ProcessInstanceKey != in.Journal.Owner {
-				return sdk.Fatal[factOutput](errors.New("only a payment's own flow may use " + jobType + ", and no hook or called process"))
-			}
-			d, err := e.deliver(ctx, contract.Step(jobType), in.Journal, in.payment)
-			if err != nil {
-				return sdk.Fatal[factOutput](err)
-			}
-			out, v, err := read(d, ctx)
-			d.delays.handBack(e, v.Wait)
-			switch {
-			case err != nil:
-				return sdk.Fatal[factOutput](err)
-			case v.Rejection != nil:
-				return sdk.Rejected[factOutput](string(v.Rejection.Code), v.Rejection.Reason)
-			case v.Wait != nil:
-				return sdk.Pending(factOutput{}, v.Wait.For, v.Wait.Reason)
-			}
-			return sdk.Done(out)
-		},
+func (e *Executor) factHandler(jobType string, read func(*factTask, context.Context) (factOutput, Verdict, error)) sdk.Handler {
+	return sdk.Handle(jobType, func(ctx context.Context, job sdk.Job[factInput]) sdk.Outcome[factOutput] {
+		task, err := e.factTaskOf(ctx, jobType, job)
+		if unread, is := errors.AsType[unreadError](err); is {
+			return sdk.Pending(factOutput{}, time.Second, unread.Error())
+		}
+		if err != nil {
+			return sdk.Fatal[factOutput](fmt.Errorf("%s: %w", jobType, err))
+		}
+		out, v, err := read(task, ctx)
+		task.delays.handBack(e, v.Wait)
+		switch {
+		case err != nil:
+			return sdk.Fatal[factOutput](err)
+		case v.Rejection != nil:
+			return sdk.Rejected[factOutput](string(v.Rejection.Code), v.Rejection.Reason)
+		case v.Wait != nil:
+			return sdk.Pending(factOutput{}, v.Wait.For, v.Wait.Reason)
+		}
+		return sdk.Done(out)
 	}, sdk.Lease(lease), sdk.Urgent())
 }
 
-// decodeRequest reads the task's variable request from the journal. It leaves into as it is if there is none.
-func (d *delivery) decodeRequest(into any) error {
-	var step struct {
-		Request json.RawMessage `json:"request"`
+// decodeRequest reads the task's variable request. It leaves into as it is if there is none.
+func (t *factTask) decodeRequest(into any) error {
+	if t.request == nil {
+		return nil
 	}
-	if err := json.Unmarshal(d.entry().Variables, &step); err != nil || step.Request == nil {
-		return err
-	}
-	decoder := json.NewDecoder(bytes.NewReader(step.Request))
+	decoder := json.NewDecoder(bytes.NewReader(t.request))
 	decoder.DisallowUnknownFields()
 	if err := decoder.Decode(into); err != nil {
 		return fmt.Errorf("request: %w", err)
@@ -78,29 +81,35 @@ func (d *delivery) decodeRequest(into any) error {
 }
 
 // readTally raises an incident for an invalid request. A flow that caught an error would pay without the review that it has planned.
-func (d *delivery) readTally(ctx context.Context) (factOutput, Verdict, error) {
+func (t *factTask) readTally(ctx context.Context) (factOutput, Verdict, error) {
 	var r contract.TallyRequest
-	if err := d.decodeRequest(&r); err != nil {
+	if err := t.decodeRequest(&r); err != nil {
 		return factOutput{}, Verdict{}, err
 	}
-	if d.Tally == nil {
+	if t.Tally == nil {
 		return factOutput{}, Verdict{}, errors.New("a tally needs the hub's settings")
 	}
-	count, err := d.Tally(r)
+	query, err := t.Tally(r)
 	if err != nil {
 		return factOutput{}, Verdict{}, err
 	}
-	tally, err := count(ctx, d.payment, d.Now)
+	var tally contract.Tally
+	if t.payment == nil {
+		tally, err = query.Read(ctx, t.scope.Tenant, t.currency, t.Now)
+	} else {
+		tally, err = query.Count(ctx, t.scope.Tenant, t.payment, t.Now)
+	}
 	if err != nil {
-		return factOutput{}, d.wait(nil, payment.PollBackoff(d.entry().At, d.Now), "the tally cannot be read: "+err.Error()), nil
+		return factOutput{}, t.wait(nil, payment.PollBackoff(t.since, t.Now), "the tally cannot be read: "+err.Error()), nil
 	}
 	return factOutput{Tally: &tally}, Verdict{}, nil
 }
 
-func (d *delivery) readBalance(ctx context.Context) (factOutput, Verdict, error) {
-	leg, rejection := d.balanceAccount()
-	if rejection != nil {
-		return factOutput{}, Verdict{Rejection: rejection}, nil
+func (t *factTask) readBalance(ctx context.Context) (factOutput, Verdict, error) {
+	d := t.delivery
+	leg, rejection, err := t.balanceAccount()
+	if rejection != nil || err != nil {
+		return factOutput{}, Verdict{Rejection: rejection}, err
 	}
 	var balance ams.Balance
 	read := func(_ place, ctx context.Context, l *payment.Leg) (found lookedUp) {
@@ -109,7 +118,7 @@ func (d *delivery) readBalance(ctx context.Context) (factOutput, Verdict, error)
 		balance, found = systemPlace{d, l.Place, system}.balance(ctx, l)
 		return found
 	}
-	at, ticket := d.placeAt(leg.Place), lookupTicket(d.payment, contract.VarBalance)
+	at, ticket := d.placeAt(leg.Place), lookupTicket(d.payment, contract.VarBalance+t.ticket)
 	switch found := at.find(ctx, at.read(laneLookup, ticket), read, &leg); found.State {
 	case rail.Done:
 		shown := contract.Balance{Available: balance.Available.Decimal(), Currency: string(balance.Available.Currency)}
@@ -118,25 +127,33 @@ func (d *delivery) readBalance(ctx context.Context) (factOutput, Verdict, error)
 	case rail.Rejected:
 		return factOutput{}, Verdict{Rejection: &payment.Rejection{Code: found.Code, Reason: shorten(found.Reason)}}, nil
 	default:
-		return factOutput{}, d.awaitBalance(ctx, ticket, found), nil
+		return factOutput{}, d.awaitBalance(ctx, t.since, ticket, found), nil
 	}
 }
 
-func (d *delivery) balanceAccount() (payment.Leg, *payment.Rejection) {
+// balanceAccount returns an error for an account that the task may never read.
+func (t *factTask) balanceAccount() (payment.Leg, *payment.Rejection, error) {
 	var r contract.BalanceRequest
-	if err := d.decodeRequest(&r); err != nil {
-		return payment.Leg{}, &payment.Rejection{Code: contract.CodeInvalidRequest, Reason: err.Error()}
+	if err := t.decodeRequest(&r); err != nil {
+		return payment.Leg{}, &payment.Rejection{Code: contract.CodeInvalidRequest, Reason: err.Error()}, nil
 	}
-	leg, rejection := d.AccountAt(d.payment, cmp.Or(r.Of, payment.PayerLeg))
-	if rejection == nil && d.placeAt(leg.Place).creditOnly() {
+	end := cmp.Or(r.Of, t.scope.Side, payment.PayerLeg)
+	switch party, _, _ := strings.Cut(end, "."); {
+	case !t.scope.Serves(party):
+		return payment.Leg{}, nil, fmt.Errorf("a hook of the %s reads only that side's accounts, and not %.40q", t.scope.Side, end)
+	case t.payment == nil:
+		return payment.Leg{}, payment.Forgotten(), nil
+	}
+	leg, rejection := t.AccountAt(t.payment, t.scope.Tenant, end)
+	if rejection == nil && t.placeAt(leg.Place).creditOnly() {
 		rejection = &payment.Rejection{Code: contract.CodeNotAdmitted, Reason: reasonCreditOnlyEnd}
 	}
-	return leg, rejection
+	return leg, rejection, nil
 }
 
 // awaitBalance waits for the account system. A payment that has moved nothing expires, or is cancelled, as it would at a lookup.
-func (d *delivery) awaitBalance(ctx context.Context, ticket string, found lookedUp) Verdict {
-	p, since, expiry := d.payment, d.entry().At, int64(never)
+func (d *delivery) awaitBalance(ctx context.Context, since int64, ticket string, found lookedUp) Verdict {
+	p, expiry := d.payment, int64(never)
 	const waitsFor = "the account system has not given the balance"
 	if !p.MustComplete() && p.Restore == nil {
 		expiry = expiresAt(ctx, d, since, found.Busy)

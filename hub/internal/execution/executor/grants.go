@@ -24,7 +24,9 @@ func (d *delivery) settleGrants(ctx context.Context) error {
 		reason := fmt.Sprintf("the grant %s could not pay %s from its account %s for the payment %s, with %s: %s. "+
 			"If that is still owed, pay it by a new payment", p.Terms.Granted().Grant, p.Terms.Granted().Amount, p.Terms.Payer.ID,
 			p.Terms.ParentID(), status.Code, status.Reason)
-		return d.safeguards.OpenException(ctx, p, messageStartFailed, reason)
+		if err := d.safeguards.OpenException(ctx, p, MessageStartFailed, reason); err != nil {
+			return err
+		}
 	}
 	return d.safeguards.TakeBack(ctx, p)
 }

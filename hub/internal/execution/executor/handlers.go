@@ -23,8 +23,8 @@ type Output struct {
 // Handlers serve every step, and the tasks that read facts.
 func (e *Executor) Handlers() []sdk.Handler {
 	handlers := []sdk.Handler{
-		e.factHandler(contract.JobPaymentBalance, (*delivery).readBalance),
-		e.factHandler(contract.JobPaymentTally, (*delivery).readTally),
+		e.factHandler(contract.JobPaymentBalance, (*factTask).readBalance),
+		e.factHandler(contract.JobPaymentTally, (*factTask).readTally),
 	}
 	for _, step := range contract.PaymentSteps() {
 		options := []sdk.HandlerOption{sdk.Lease(lease)}

@@ -35,6 +35,8 @@ type Safeguards interface {
 	Granted(ctx context.Context, parent *payment.Payment) ([]*payment.Payment, error)
 	// TakeBack starts the corrections that are due once a payment that [payment.ConcernsGrants] is final.
 	TakeBack(ctx context.Context, p *payment.Payment) error
+	// StartHooks starts the committed hooks of a payment, and records that in the journal with the key owner.
+	StartHooks(ctx context.Context, owner int64, p *payment.Payment) error
 	// OtherAttempts lists the other collections of a series of repeats.
 	OtherAttempts(ctx context.Context, p *payment.Payment) ([]*payment.Payment, error)
 	// Reopened tells those who have learned a payment's final state that it has changed.
@@ -93,6 +95,9 @@ func (Alone) Granted(context.Context, *payment.Payment) ([]*payment.Payment, err
 
 // TakeBack implements [Safeguards].
 func (Alone) TakeBack(context.Context, *payment.Payment) error { return nil }
+
+// StartHooks implements [Safeguards].
+func (Alone) StartHooks(context.Context, int64, *payment.Payment) error { return nil }
 
 // OtherAttempts implements [Safeguards].
 func (Alone) OtherAttempts(context.Context, *payment.Payment) ([]*payment.Payment, error) {

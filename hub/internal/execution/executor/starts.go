@@ -9,7 +9,8 @@ import (
 	"github.com/payhub/payhub/internal/payment/lineage"
 )
 
-const messageStartFailed = "payment.start-failed"
+// MessageStartFailed is the name of the exception about money that a flow or a hook was to move, and has not.
+const MessageStartFailed = "payment.start-failed"
 
 // reviewStarts waits for the outcomes of the payments that the flow has started, and records the failures. It opens an exception for
 // money that the flow meant to pass on, and that has stayed. Money in escrow is an open item without one.
@@ -40,7 +41,7 @@ func (d *delivery) reviewStarts(ctx context.Context) (Verdict, error) {
 		}
 		reason := fmt.Sprintf("the start %q has failed with %s, so its money is still in the account of the leg %s: %s",
 			unmet.Name, unmet.Failure.Code, leg.ID, unmet.Failure.Reason)
-		if err := d.safeguards.OpenException(ctx, p, messageStartFailed, reason); err != nil {
+		if err := d.safeguards.OpenException(ctx, p, MessageStartFailed, reason); err != nil {
 			return d.wait(nil, pause, "the failed start cannot be reported: "+err.Error()), nil
 		}
 	}

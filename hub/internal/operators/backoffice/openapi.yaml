@@ -3700,7 +3700,7 @@ components:
               times: {type: integer, description: "set if the entry stands for several equal ones, or for several attempts"}
         failedStarts:
           type: array
-          description: "as in /v1, for the staff of the flow's tenant; a viewer gets no message"
+          description: "as in /v1, of the caller's tenants; a viewer gets no message"
           items:
             type: object
             required: [name, failure]
@@ -3708,7 +3708,34 @@ components:
               name: {type: string}
               payment: {type: string}
               failure: {type: object, required: [code, message], properties: {code: {type: string}, message: {type: string}}}
+        products: {type: array, items: {$ref: "#/components/schemas/Product"}}
         incomplete: {type: boolean, description: "callbacks may be missing, because the engine could not be read"}
+    Product:
+      type: object
+      description: "as in /v1: a hook or a flow of the caller's tenants that has rejected the payment, charged a fee or started payments"
+      required: [name]
+      additionalProperties: false
+      properties:
+        name: {type: string, description: "the id of the process or the decision"}
+        hook: {type: string, enum: [screening, fees, committed], description: "absent for a flow"}
+        side: {type: string, enum: [payer, payee]}
+        rejected: {type: boolean}
+        fee:
+          type: object
+          required: [id, bearer, amount, currency]
+          properties: {id: {type: string}, bearer: {type: string}, amount: {type: string}, currency: {type: string}}
+        started:
+          type: array
+          items:
+            type: object
+            required: [name]
+            properties:
+              name: {type: string}
+              grant: {type: string}
+              payment: {type: string, description: "absent if the start was rejected"}
+              amount: {type: string}
+              currency: {type: string}
+              code: {type: string, description: "set if the start has failed"}
     PaymentRecord:
       type: object
       required: [refunds, partialRefunds, callbacks, journal]
@@ -3742,6 +3769,7 @@ components:
       required: [transactionId, processInstanceKey, state, instances, incidents, actions, amount, currency, clientRefId, tenantId, payeeTenantId, payer, payee, hasIncident, startedAt, changedAt, details]
       additionalProperties: false
       properties:
+        products: {type: array, items: {$ref: "#/components/schemas/Product"}}
         transactionId: {type: string}
         processInstanceKey: {$ref: "#/components/schemas/Key"}
         clientRefId: {type: string}

@@ -15,6 +15,7 @@ import (
 	"github.com/payhub/payhub/internal/callback"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/journal"
 	"github.com/payhub/payhub/internal/payment/lineage"
 )
 
@@ -103,6 +104,7 @@ func (a *transferAPI) showRecord(r *request) (any, error) {
 		record.Journal = append(record.Journal, view.Journal...)
 		if action.CheckTenant(ctx, "") != nil {
 			hideHookResults(record.Journal)
+			record.Journal = withoutOthersProducts(ctx, journal.WithLegs(view), record.Journal)
 		}
 		record.Callbacks, err = a.callbacksOf(ctx, t)
 	}

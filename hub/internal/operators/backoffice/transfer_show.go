@@ -10,6 +10,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/operators/action/instances"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/public"
 )
 
 // TransferDetail is a payment with everything that is known about it.
@@ -20,6 +21,8 @@ type TransferDetail struct {
 	Incidents []ops.Incident `json:"incidents"`
 	// Actions are what operators did about it.
 	Actions []ops.Action `json:"actions"`
+	// Products are as in /v1, of the caller's tenants.
+	Products []public.Product `json:"products,omitempty"`
 }
 
 // showTransfer serves GET /api/v1/transfers/{id}.
@@ -39,6 +42,7 @@ func (a *transferAPI) showTransfer(r *request) (any, error) {
 		return nil, err
 	}
 	recorded := d.Payment
+	d.Products = d.Effects(r.Context()).Products
 	if err := addSequels(r.Context(), a.store, &d.Transfer); err != nil {
 		return nil, err
 	}

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/payhub/payhub/hub/internal/operators/action"
 	"github.com/payhub/payhub/hub/internal/operators/timeline"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/ops"
@@ -15,8 +14,9 @@ import (
 // Timeline is the response of GET /api/v1/transfers/{id}/timeline.
 type Timeline struct {
 	Entries []timeline.Entry `json:"timeline,omitempty"`
-	// FailedStarts are as in /v1. Only the staff of the flow's tenant get them.
+	// FailedStarts and Products are as in /v1, of the caller's tenants.
 	FailedStarts []public.FailedStart `json:"failedStarts,omitempty"`
+	Products     []public.Product     `json:"products,omitempty"`
 	// Incomplete is true if callbacks may be missing, because the engine could not be read.
 	Incomplete bool `json:"incomplete,omitempty"`
 }
@@ -52,9 +52,7 @@ func (a *transferAPI) showTimeline(r *request) (any, error) {
 		a.log.Warn("the callbacks of a payment could not be read", "error", err)
 	}
 	result.Entries = timeline.Of(facts)
-	if p := detail.Payment; p != nil && action.CheckTenant(ctx, p.Terms.Owner()) == nil {
-		result.FailedStarts = public.Of(p, public.Viewer{Tenant: p.Terms.Owner()}).FailedStarts
-	}
+	result.FailedStarts, result.Products = detail.Effects(ctx).FailedStarts, detail.Products
 	if auth.Masked(ctx) {
 		result.hideFreeText()
 	}

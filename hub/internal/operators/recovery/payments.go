@@ -13,8 +13,10 @@ import (
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/execution/places"
+	"github.com/payhub/payhub/hub/internal/orders/starts"
 	"github.com/payhub/payhub/hub/internal/records/archive"
 	"github.com/payhub/payhub/hub/internal/records/refund"
+	"github.com/payhub/payhub/hub/internal/rules/velocity"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/claim"
@@ -53,6 +55,7 @@ func (r *run) recoverPayments(ctx context.Context) error {
 	// Reservations come last, because their originals must be back. An original that is still missing then has expired.
 	service := refund.New(r.engine, nil, archive.New(r.old, 0, time.Now), time.Now)
 	for _, t := range refunds {
+		r.countForEver(ctx, t)
 		r.reserve(ctx, service, t)
 	}
 	if len(r.Failed) > 0 { // a refund's flow must not find more to refund than is left
@@ -121,6 +124,18 @@ func (r *run) reserve(ctx context.Context, service *refund.Service, t ops.Transf
 		r.Failed = append(r.Failed, itemOf(t, fmt.Errorf("reserve it in payment %s: %w", original, err)))
 	} else if appended {
 		r.Reservations++
+	}
+}
+
+// countForEver counts a start against a limit that never expires. The payment's audit does so too, but a new start could come first.
+func (r *run) countForEver(ctx context.Context, t ops.Transfer) {
+	if !starts.CountsForEver(t.Payment.Terms) || payment.WasStopped(t.Payment) {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	defer cancel()
+	if _, err := (starts.Counter{Engine: r.engine, Heads: &velocity.Heads{}}).Claim(ctx, t.Payment); err != nil {
+		r.Failed = append(r.Failed, itemOf(t, fmt.Errorf("count it against its grant: %w", err)))
 	}
 }
 

@@ -19,7 +19,16 @@ func Due(ctx context.Context, client *sdk.Client, tenants *tenant.Directory, ter
 			return payment.Due{}, fmt.Errorf("this node has no tenant %q", id)
 		}
 	}
-	calls := bind(tenants, new(sdk.Once), &terms)
+	// The payment keeps its own rules. These only choose the form in which its hooks are recorded.
+	rules, err := hooks.RulesAt(ctx, client)
+	if err != nil {
+		return payment.Due{}, err
+	}
+	terms.Rules = rules
+	calls, err := bind(tenants, new(sdk.Once), &terms)
+	if err != nil {
+		return payment.Due{}, err
+	}
 	due := payment.Due{Checks: terms.Checks, Calls: calls, FeeAccount: terms.FeeAccount, Rounding: terms.Rounding, MaxFees: terms.MaxFees}
 	due.Digest = hooks.Digest(calls)
 	if !terms.Reroute {
@@ -35,7 +44,7 @@ func Due(ctx context.Context, client *sdk.Client, tenants *tenant.Directory, ter
 		return reject(contract.CodePayeeUnreachable, "the payment is due, and no route matches its payee any more")
 	}
 	terms.Route, terms.RoutedBy = route.Rails, route.Decision
-	err := decideRoute(ctx, client, tenants, &terms)
+	err = decideRoute(ctx, client, tenants, &terms)
 	if failed, ok := errors.AsType[*hooks.BindingError](err); ok {
 		return reject(contract.CodeHookFailed, failed.Reason)
 	}

@@ -3,8 +3,6 @@ package intake
 import (
 	"context"
 	"errors"
-	"maps"
-	"slices"
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
@@ -49,8 +47,7 @@ func (s *Service) AssignPart(
 // accounts are not its customers'.
 func (s *Service) RoleAt(tenantID, account string, ofCustomer payment.Role) payment.Role {
 	owner, _ := s.Tenants.Get(tenantID)
-	feeAccounts := slices.AppendSeq([]string{owner.Hooks.Payer.FeeAccount}, maps.Values(owner.Fees.Accounts))
-	if slices.Contains(feeAccounts, account) {
+	if owner.IsFeeAccount(account) {
 		return payment.RoleFee
 	}
 	return ofCustomer

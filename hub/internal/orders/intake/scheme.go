@@ -40,6 +40,11 @@ func (s *Starter) CheckQuote(ctx context.Context, id string, terms payment.Terms
 	if flow, bound := owner.FlowFor(tenant.PurposeIncomingTransfer); len(calls) == 0 || !bound || flow == flows.MojaloopIncomingTransfer {
 		return passed, nil
 	}
+	rules, err := hooks.RulesAt(ctx, s.Client)
+	if err != nil {
+		return contract.HookRun{}, err
+	}
+	terms.Rules = rules
 	return hooks.Screener{Engine: s.Client, Evaluate: hooks.EvaluateAt(s.Client)}.Quote(ctx, id, calls, terms, payee)
 }
 

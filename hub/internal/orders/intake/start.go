@@ -125,8 +125,10 @@ func (s *Starter) withLegs(ctx context.Context, r Request) (sdk.Instance, bool, 
 }
 
 // admit routes and checks a new payment, and returns its start.
-func (s *Starter) admit(ctx context.Context, r Request) (sdk.Once, error) {
-	r.Terms.Rules = payment.CurrentRules
+func (s *Starter) admit(ctx context.Context, r Request) (_ sdk.Once, err error) {
+	if r.Terms.Rules, err = hooks.RulesAt(ctx, s.Client); err != nil {
+		return sdk.Once{}, err
+	}
 	if err := decideRoute(ctx, s.Client, s.tenants, &r.Terms); err != nil {
 		return sdk.Once{}, err
 	}
@@ -176,7 +178,10 @@ func (s *Starter) repeat(ctx context.Context, once sdk.Once, obstacle error) (sd
 // Prepare turns a start into that of a payment with legs. It completes the terms by the tenants' rules, and adds the hooks that they
 // have bound. It also returns the hooks that the payment has to pass.
 func Prepare(tenants *tenant.Directory, once sdk.Once, terms payment.Terms) (sdk.Once, []contract.HookCall, error) {
-	calls := bind(tenants, &once, &terms)
+	calls, err := bind(tenants, &once, &terms)
+	if err != nil {
+		return once, nil, err
+	}
 	if terms.CallbackToken == "" && onRail(terms) {
 		terms.CallbackToken = payment.CallbackToken(rand.Text())
 	}
@@ -194,7 +199,7 @@ func Prepare(tenants *tenant.Directory, once sdk.Once, terms payment.Terms) (sdk
 }
 
 // bind puts the tenants' settings into the terms, and returns the hooks that the payment has to pass.
-func bind(tenants *tenant.Directory, once *sdk.Once, terms *payment.Terms) []contract.HookCall {
+func bind(tenants *tenant.Directory, once *sdk.Once, terms *payment.Terms) ([]contract.HookCall, error) {
 	owner, _ := tenants.Get(terms.Owner())
 	var payer, payee tenant.Tenant
 	if terms.PayerRail == "" {
@@ -215,7 +220,7 @@ func bind(tenants *tenant.Directory, once *sdk.Once, terms *payment.Terms) []con
 	}
 	terms.TimeoutMillis = time.Duration(owner.Times.Answer).Milliseconds()
 	terms.FeeAccount, terms.Rounding = owner.FeeAccount(terms.PayerCurrency()), owner.Fees.Rounding
-	return calls
+	return calls, hooks.CheckRules(terms.Rules, payer, payee)
 }
 
 func onRail(t payment.Terms) bool { return t.PayerRail != "" || t.PayeeRail != "" }

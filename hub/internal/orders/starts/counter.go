@@ -31,6 +31,23 @@ func (c Counter) Forget(ctx context.Context, p *payment.Payment) error {
 	return err
 }
 
+// DropAborted frees what an ABORTED payment has used of a limit that never expires. It is idempotent.
+func (c Counter) DropAborted(ctx context.Context, p *payment.Payment) error {
+	if !CountsForEver(p.Terms) {
+		return nil
+	}
+	drop := func(l velocity.Limits, ctx context.Context, p *payment.Payment, counted payment.Spender) (*payment.Rejection, error) {
+		return nil, l.DropAborted(ctx, p, counted.Account)
+	}
+	_, err := c.apply(ctx, p, drop)
+	return err
+}
+
+// CountsForEver reports whether a payment counts against a limit that never expires.
+func CountsForEver(t payment.Terms) bool {
+	return t.Start != nil && velocity.Period(t.Start.Grant.Period) == velocity.Ever
+}
+
 type limitCheck func(velocity.Limits, context.Context, *payment.Payment, payment.Spender) (*payment.Rejection, error)
 
 func (c Counter) apply(ctx context.Context, p *payment.Payment, check limitCheck) (*payment.Rejection, error) {
@@ -51,10 +68,14 @@ func (c Counter) apply(ctx context.Context, p *payment.Payment, check limitCheck
 	if t.IsGranted() {
 		counted, subject = []string{t.Granted().Grant, t.Payer.ID, t.Payee.ID}, "of the grant "+t.Granted().Grant
 	}
+	period := "for the " + granted.Period
+	if CountsForEver(t) { // Another fixed account, or another attribute, does not start the count again.
+		counted, period = []string{t.Granted().Grant, t.Granted().PartyAccount}, "for this account"
+	}
 	limits := velocity.Limits{Engine: c.Engine, Zone: zone, List: []velocity.Limit{limit}, Heads: c.Heads}
 	rejection, err := check(limits, ctx, p, payment.Spender{Account: strings.Join(counted, "\x00")})
 	if rejection != nil {
-		rejection.Reason = "the payment would exceed the limit " + subject + " for the " + granted.Period
+		rejection.Reason = "the payment would exceed the limit " + subject + " " + period
 	}
 	if rejection != nil && t.IsGranted() { // It is no fault of the account that pays.
 		rejection.Step = payment.StepFlow

@@ -26,6 +26,8 @@ const (
 	// quickPayment is how long a delivery waits for a payment that has just started.
 	quickPayment = time.Second
 	retryPause   = 2 * time.Second
+	// unknownGrant stands for a name that the settings lack, which may be any text.
+	unknownGrant = "unknown"
 )
 
 type input struct {
@@ -49,9 +51,13 @@ func (s *Service) Handlers() []sdk.Handler {
 }
 
 func (s *Service) serve(ctx context.Context, job sdk.Job[input]) sdk.Outcome[Output] {
+	parent, isInPayment := payment.Fold(job.Variables.Journal.Entries), job.Variables.Journal.Step != 0
 	report := func(attempt payment.StartAttempt) *payment.Report {
-		if job.Variables.Journal.Step == 0 { // A granted process has no journal.
+		if !isInPayment {
 			return nil
+		}
+		if parent.Terms.Ruleset().Products {
+			attempt.Process = job.ProcessID
 		}
 		return &payment.Report{Step: job.Variables.Journal.Step, Starts: payment.Starts{Attempts: []payment.StartAttempt{attempt}}}
 	}
@@ -64,11 +70,15 @@ func (s *Service) serve(ctx context.Context, job sdk.Job[input]) sdk.Outcome[Out
 		started, err = s.start(ctx, Job{job.JobInfo, job.Variables.Origin}, r, "")
 	}
 	if rejected := rejectionOf(err); rejected != nil {
-		parent := payment.Fold(job.Variables.Journal.Entries)
+		if r.Grant != "" && !isInPayment {
+			if err := s.noteRejection(ctx, Job{job.JobInfo, job.Variables.Origin}, r, rejected); err != nil {
+				return failure[Output](err)
+			}
+		}
 		attempt := r.rejectedAttempt(parent, rejected)
 		if r.Grant != "" {
 			g, _ := s.Grants.Find(parent.Terms.Owner(), job.ProcessID, r.Grant)
-			attempt.Leg, attempt.Grant = g.Party(), cmp.Or(g.Name, "unknown")
+			attempt.Leg, attempt.Grant = g.Party(), cmp.Or(g.Name, unknownGrant)
 		}
 		out := Output{Report: report(attempt)}
 		return sdk.RejectedWith[Output](sdk.Rejection{Code: string(rejected.Code), Message: rejected.Reason, Variables: out})

@@ -2,15 +2,19 @@ package starts
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"slices"
+	"strings"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
+	"github.com/payhub/payhub/hub/internal/records/refund"
 	"github.com/payhub/payhub/hub/internal/rules/grant"
+	"github.com/payhub/payhub/hub/internal/rules/hooks"
 	"github.com/payhub/payhub/hub/internal/rules/velocity"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
@@ -21,23 +25,19 @@ type namedStart struct {
 	*Service
 	job     Job
 	request Request
+	scope   payment.Scope
 	parent  *payment.Payment
 	view    sdk.InstanceView
 }
 
+var errNoNamedGrant = incident("only a payment's own flow and its committed hooks may name a grant, and no process that they call")
+
 // startNamed is [Service.start] for a request that names a grant.
 func (s *Service) startNamed(ctx context.Context, job Job, r Request) (*payment.Payment, error) {
-	if job.Origin.Root != job.ProcessInstanceKey {
-		return nil, errNotOwnFlow
-	}
 	for {
-		view, err := s.Client.LookupInstance(ctx, job.Origin.Root)
+		n, err := s.readParent(ctx, job, r)
 		if err != nil {
 			return nil, err
-		}
-		n := namedStart{Service: s, job: job, request: r, parent: journal.WithLegs(view), view: view}
-		if n.parent == nil {
-			return nil, errNotOwnFlow
 		}
 		if started, err := n.findOrSubmit(ctx); !errors.Is(err, sdk.ErrJournalMoved) {
 			return started, err
@@ -45,10 +45,51 @@ func (s *Service) startNamed(ctx context.Context, job Job, r Request) (*payment.
 	}
 }
 
-var errNotOwnFlow = incident("only a payment's own flow may name a grant, and no hook, called process or other instance")
+// readParent finds the payment whose flow or committed hook has a job.
+func (s *Service) readParent(ctx context.Context, job Job, r Request) (n namedStart, err error) {
+	n = namedStart{Service: s, job: job, request: r}
+	if job.Origin.Root != job.ProcessInstanceKey {
+		return n, errNoNamedGrant
+	}
+	if n.view, err = s.Client.LookupInstance(ctx, job.Origin.Root); err != nil {
+		return n, err
+	}
+	if n.parent = journal.WithLegs(n.view); n.parent != nil {
+		n.scope = payment.FlowScope(n.parent)
+		return n, nil
+	}
+	subject, found := journal.SubjectOfJob(job.JobInfo, n.view)
+	if !found || subject.Hook != contract.HookCommitted {
+		return n, errNoNamedGrant
+	}
+	n.scope = subject.Scope()
+	if n.parent, n.view, err = subject.ReadPayment(ctx, s.Client); err == nil && n.isPastRetention() {
+		err = (*RejectedError)(payment.Forgotten())
+	}
+	return n, err
+}
+
+// isPastRetention does not depend on when the engine deletes the parent, which the engine of a scenario never does.
+func (n namedStart) isPastRetention() bool {
+	if n.parent == nil {
+		return true
+	}
+	ended := max(n.view.EndedAt.UnixMilli(), n.parent.History.ChangedAt)
+	return n.view.Ended && payment.Age(ended, n.Orders.Now().UnixMilli()) >= n.Retention
+}
+
+// authority returns that of the parent's flow, or of one of its hooks. Each hook and side has its own names.
+func (n namedStart) authority() authority {
+	a := n.creditOf(n.parent, n.view)
+	if n.scope.IsHook() {
+		a.tenant = n.scope.Tenant
+		a.origin = strings.Join([]string{"hook", n.parent.Terms.TransactionID, n.scope.Side, n.job.ProcessID}, "\x00")
+	}
+	return a
+}
 
 func (n namedStart) findOrSubmit(ctx context.Context) (*payment.Payment, error) {
-	a := n.creditOf(n.parent, n.view)
+	a := n.authority()
 	id := ID(a.tenant, a.origin, n.request.Name)
 	started, err := n.find(ctx, a, id)
 	switch {
@@ -59,7 +100,7 @@ func (n namedStart) findOrSubmit(ctx context.Context) (*payment.Payment, error) 
 	case err == nil && started.Terms.IsGranted():
 		_, err = n.Orders.Refunds().Of(n.parent, n.view).RestoreGranted(ctx, started.Terms.Granted())
 	}
-	if errors.Is(err, sdk.ErrKeyReused) || err == nil && !n.isSame(started.Terms) {
+	if errors.Is(err, sdk.ErrKeyReused) || err == nil && !n.isSame(started) {
 		return nil, OtherTerms(n.request.Name)
 	}
 	return started, err
@@ -67,18 +108,21 @@ func (n namedStart) findOrSubmit(ctx context.Context) (*payment.Payment, error) 
 
 // isSame reports whether a payment is the one that the request orders. After a restore, the flow may compute its amount from a balance
 // which that very payment has changed.
-func (n namedStart) isSame(started payment.Terms) bool {
+func (n namedStart) isSame(started *payment.Payment) bool {
 	isRestore := func(e sdk.JournalEntry) bool { return e.Kind == record.JournalRestored }
-	if slices.ContainsFunc(n.view.Journal, isRestore) {
-		return started.Granted().Grant == n.request.Grant
+	if slices.ContainsFunc(n.view.Journal, isRestore) || started.History.AuditedUntil > 0 {
+		return started.Terms.Granted().Grant == n.request.Grant
 	}
-	return bytes.Equal(started.Key.BodyHash, intake.Hash(n.request.Content()))
+	return bytes.Equal(started.Terms.Key.BodyHash, intake.Hash(n.request.Content()))
 }
 
 func (n namedStart) submit(ctx context.Context, a authority, id string) error {
 	g, isGranted := n.Grants.Find(a.tenant, n.job.ProcessID, n.request.Grant)
 	if !isGranted {
 		return reject(contract.CodeNotAdmitted, "the tenant has no grant %q for the process %s", n.request.Grant, n.job.ProcessID)
+	}
+	if err := n.checkUsable(ctx, g); err != nil {
+		return err
 	}
 	terms, err := n.plan(g, id)
 	if err != nil {
@@ -97,8 +141,43 @@ func (n namedStart) submit(ctx context.Context, a authority, id string) error {
 		if err := n.reserve(ctx, terms.Granted()); err != nil || !g.PassesOnCredit() {
 			return err
 		}
+		if origin := n.job.Origin; n.scope.IsHook() { // The end of the parent's flow does not show that this start was abandoned.
+			ctx = refund.WithStarter(ctx, sdk.OnceKey{Tenant: origin.TenantID, API: origin.API, Key: origin.Key})
+		}
 		return a.reserve(ctx, Plan{Payer: terms.Legs[0], Start: *terms.Start})
 	})
+}
+
+// checkUsable raises an incident for a grant of the other side, and for one whose limit the cluster cannot store yet.
+func (n namedStart) checkUsable(ctx context.Context, g grant.Grant) error {
+	if !n.scope.Serves(g.Party()) {
+		return incident("the grant %s serves the %s, and this is a hook of the %s", g.Name, g.Party(), n.scope.Side)
+	}
+	if velocity.Period(g.Limit.Period) != velocity.Ever {
+		return nil
+	}
+	isRaised, err := n.Client.WritesFormat(ctx, payment.CurrentFormat)
+	if !isRaised && err == nil {
+		return incident("the grant %s has period: ever. That needs data format %d, and %s", g.Name, payment.CurrentFormat, hooks.RaiseFormat)
+	}
+	return err
+}
+
+// noteRejection lists the rejected start of a committed hook in its parent. It does nothing for any other job.
+func (s *Service) noteRejection(ctx context.Context, job Job, r Request, why *RejectedError) error {
+	n, err := s.readParent(ctx, job, r)
+	if is[*IncidentError](err) || is[*RejectedError](err) { // There is no parent.
+		return nil
+	}
+	if err != nil || !n.scope.IsHook() {
+		return err
+	}
+	r.Leg = n.scope.Side
+	attempt := r.rejectedAttempt(n.parent, why)
+	g, _ := s.Grants.Find(n.scope.Tenant, job.ProcessID, r.Grant)
+	attempt.Grant, attempt.Tenant, attempt.Process = cmp.Or(g.Name, unknownGrant), n.scope.Tenant, job.ProcessID
+	id := ID(n.scope.Tenant, n.authority().origin, attempt.Name)
+	return s.Orders.Refunds().Of(n.parent, n.view).NoteAttempt(ctx, id, attempt)
 }
 
 // plan returns the terms of the payment, or why the parent's journal does not allow it.
@@ -111,9 +190,12 @@ func (n namedStart) plan(g grant.Grant, id string) (payment.Terms, error) {
 		TransactionID: id, Grant: g.Name, Party: g.Party(), PartyAccount: n.parent.Leg(g.Party()).Account, Amount: amount,
 		IsFixed: g.From.IsFixed(),
 	}
-	from, badPayer := n.Grants.Account(n.parent, g.From)
-	to, badPayee := n.Grants.Account(n.parent, g.To)
-	notNow, tooMuch := payment.AdmitGrant(n.parent, g.PaysPayer()), payment.CheckGrantBounds(n.parent, granted, g.Most)
+	if n.scope.IsHook() {
+		granted.Tenant, granted.Process, granted.Name = n.scope.Tenant, n.job.ProcessID, n.request.Name
+	}
+	from, badPayer := n.Grants.Account(n.parent, n.scope.Tenant, g.From)
+	to, badPayee := n.Grants.Account(n.parent, n.scope.Tenant, g.To)
+	notNow, tooMuch := payment.AdmitGrant(n.parent, n.scope, g.IsOverdraft()), payment.CheckGrantBounds(n.parent, granted, g.Most)
 	for _, rejection := range []*payment.Rejection{notNow, badPayee, badPayer, tooMuch} {
 		if rejection != nil {
 			return payment.Terms{}, (*RejectedError)(rejection)
@@ -124,7 +206,7 @@ func (n namedStart) plan(g grant.Grant, id string) (payment.Terms, error) {
 	}
 	start := payment.Start{Name: n.request.Name, MaxDebit: amount}
 	if g.PassesOnCredit() {
-		fromCredit, err := FromLeg(n.parent, n.request, id, nil)
+		fromCredit, err := FromLeg(n.parent, n.scope.Tenant, n.request, id, nil)
 		if err != nil {
 			return payment.Terms{}, err
 		}
@@ -189,7 +271,7 @@ func (n namedStart) reserve(ctx context.Context, wanted payment.Granted) error {
 	return nil
 }
 
-// awaitAdmission does what a payment needs before a grant may pay its payer ahead of the hold: the screening of its splits, and its
+// awaitAdmission does what a payment needs before an overdraft may pay its payer ahead of the hold: the screening of its splits, and its
 // caller's confirmation. It returns nil if the start has nothing to wait for.
 func (s *Service) awaitAdmission(ctx context.Context, job sdk.Job[input], r Request) sdk.Outcome[Output] {
 	delivered := job.Variables.Journal
@@ -197,7 +279,7 @@ func (s *Service) awaitAdmission(ctx context.Context, job sdk.Job[input], r Requ
 		return nil
 	}
 	p := payment.Fold(delivered.Entries)
-	if g, _ := s.Grants.Find(p.Terms.Owner(), job.ProcessID, r.Grant); !g.PaysPayer() {
+	if g, _ := s.Grants.Find(p.Terms.Owner(), job.ProcessID, r.Grant); !g.IsOverdraft() {
 		return nil
 	}
 	report := &payment.Report{Step: delivered.Step}

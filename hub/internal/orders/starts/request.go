@@ -1,9 +1,9 @@
 // Package starts serves the tasks payhub.payment.start and payhub.payment.repeat, by which a flow orders a further payment.
 //
 // A start needs an authority. A payment's flow passes on one of that payment's credits, and reserves from it as a correction does, or
-// it names one of its tenant's grants. Any other process needs a grant without a name. The tenant and the payer come from that
-// authority, and the payment's id from how the engine has started the instance, so no variable can choose any of them. See
-// docs/adr/0061-started-payments.md.
+// it names one of its tenant's grants. So does a committed hook, whose subject has its tenant and its payment. Any other process needs
+// a grant without a name. The tenant and the payer come from that authority, and the payment's id from how the engine has started the
+// instance, so no variable can choose any of them. See docs/adr/0061-started-payments.md.
 package starts
 
 import (
@@ -163,12 +163,13 @@ func ID(tenant, origin, name string) string {
 	return journal.TransactionID(tenant, "flow.start", origin+"\x00"+name)
 }
 
-// FromLeg plans the start of a payment with an id from one of the parent's credits. others are the draws that count against that leg.
-func FromLeg(parent *payment.Payment, r Request, id string, others []payment.Refund) (Plan, error) {
+// FromLeg plans the start of a payment with an id from one of the parent's credits at a tenant. others are the draws that count against
+// that leg.
+func FromLeg(parent *payment.Payment, tenant string, r Request, id string, others []payment.Refund) (Plan, error) {
 	if r.Leg == "" {
 		r.Leg = payment.PayeeLeg
 	}
-	credit, rejection := payment.CreditToPassOn(parent, r.Leg)
+	credit, rejection := payment.CreditToPassOn(parent, tenant, r.Leg)
 	if rejection != nil {
 		return Plan{}, (*RejectedError)(rejection)
 	}

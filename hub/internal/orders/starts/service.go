@@ -33,6 +33,8 @@ type Service struct {
 	Models  *deployed.Models
 	// Retention is how long the engine keeps idempotency keys.
 	Retention time.Duration
+	// Keeps reports whether the operations store still has the payments from some time on.
+	Keeps func(from time.Time) bool
 }
 
 // Job is a job that starts a payment.
@@ -104,7 +106,7 @@ func (s *Service) find(ctx context.Context, a authority, id string) (*payment.Pa
 		return nil, sdk.ErrNotFound
 	}
 	old, err := s.Orders.Archive.Payment(ctx, id, func(p *payment.Payment) bool { return p.Terms.Start != nil || p.Terms.IsRepeat() })
-	if errors.Is(err, sdk.ErrNotFound) && mayHaveExpired && !s.Orders.Archive.Keeps(since) {
+	if errors.Is(err, sdk.ErrNotFound) && mayHaveExpired && !s.Keeps(since) {
 		return nil, incident("no record reaches back to %s, so the payment %s may have been made: check that, and cancel this instance",
 			since.UTC().Format(time.DateOnly), id)
 	}
@@ -158,7 +160,7 @@ func (s *Service) creditOf(parent *payment.Payment, view sdk.InstanceView) autho
 			return time.UnixMilli(parent.History.AcceptedAt), nil
 		},
 		plan: func(_ context.Context, r Request, id string) (Plan, error) {
-			return FromLeg(parent, r, id, nil) // The reservation counts the other draws.
+			return FromLeg(parent, parent.Terms.Owner(), r, id, nil) // The reservation counts the other draws.
 		},
 		reserve: func(ctx context.Context, p Plan) error {
 			book := s.Orders.Refunds().Of(parent, view)

@@ -28,8 +28,14 @@ type TakeBacks struct {
 }
 
 // After starts the corrections that are due, now that a payment which [payment.ConcernsGrants] is final. They cannot fail, so it does
-// not wait for them.
+// not wait for them. It also lists the failure of a hook's start in its parent.
 func (t TakeBacks) After(ctx context.Context, p *payment.Payment) error {
+	isAborted := p.History.Final == contract.Aborted
+	if isAborted {
+		if err := t.Counter.DropAborted(ctx, p); err != nil {
+			return err
+		}
+	}
 	name := p.Terms.Parent
 	if name == nil {
 		name = payment.AsParent(p)
@@ -44,6 +50,12 @@ func (t TakeBacks) After(ctx context.Context, p *payment.Payment) error {
 	if err != nil || len(book.Original.Flow.Granted) == 0 {
 		return err
 	}
+	if p.Terms.Granted().IsByHook() && (isAborted || p.History.Reopened > 0) {
+		id := fmt.Sprint(p.Terms.TransactionID, " ", p.History.Reopened)
+		if err := book.NoteAttempt(ctx, id, payment.AttemptOf(p)); err != nil {
+			return err
+		}
+	}
 	if p.Terms.ReturnOf == name.ID && book.Original.Terms.PayeeRail != "" { // A payout records a booking only after that has started.
 		book.Original = payment.WithReturnPayments(book.Original, []*payment.Payment{p})
 	}
@@ -53,7 +65,7 @@ func (t TakeBacks) After(ctx context.Context, p *payment.Payment) error {
 	}
 	for _, start := range parent.Payment.Flow.Granted {
 		if due := parent.DueBack(start); due > 0 {
-			err = errors.Join(err, t.takeBack(ctx, name.Owner, start, due))
+			err = errors.Join(err, t.takeBack(ctx, start.TenantIn(parent.Payment), start, due))
 		}
 	}
 	if err == nil && parent.Payment.Status().State == contract.Aborted {
@@ -93,10 +105,10 @@ func (t TakeBacks) freeLimits(ctx context.Context, parent *payment.Payment) erro
 	return err
 }
 
-// Started lists the payments that a flow has started under named grants.
+// Started lists the payments that a payment's flow and hooks have started under named grants.
 func (t TakeBacks) Started(ctx context.Context, parent *payment.Payment) (all []*payment.Payment, _ error) {
 	for _, start := range parent.Flow.Granted {
-		book, err := t.find(ctx, parent.Terms.Owner(), start)
+		book, err := t.find(ctx, start.TenantIn(parent), start)
 		if err != nil {
 			return nil, err
 		}

@@ -11,7 +11,7 @@ import (
 
 // OfParent returns the book of the payment that another one names as its parent, or ErrNoLegs.
 func (s *Service) OfParent(ctx context.Context, parent *payment.Parent) (*Book, error) {
-	view, err := s.engine.Lookup(ctx, journal.KeyOf(payment.Terms{TransactionID: parent.ID, Tenant: parent.Owner, Key: parent.Key}))
+	view, err := s.engine.Lookup(ctx, journal.KeyOfParent(parent))
 	if p := journal.WithLegs(view); err == nil && p != nil {
 		return s.Of(p, view), nil
 	}
@@ -36,7 +36,20 @@ func (b *Book) RestoreGranted(ctx context.Context, start payment.Granted) (appen
 }
 
 func (b *Book) appendGranted(ctx context.Context, start payment.Granted, sequence int32) error {
+	if start.IsByHook() {
+		return b.appendEntry(ctx, sdk.Append{Name: payment.EntryHookGranted + start.TransactionID, Variables: start, Sequence: sequence})
+	}
 	return b.appendEntry(ctx, sdk.Append{
 		Name: payment.SignalGranted + start.TransactionID, Variables: payment.Signal{Granted: &start}, Signal: true, Sequence: sequence,
 	})
+}
+
+// NoteAttempt appends what has become of the start of a committed hook, once for an id. An expired payment lists no starts.
+func (b *Book) NoteAttempt(ctx context.Context, id string, attempt payment.StartAttempt) error {
+	if b.expired {
+		return nil
+	}
+	entry := sdk.Append{Instance: b.instance, Name: payment.EntryHookAttempt + id, Variables: attempt, Unique: true}
+	_, _, err := b.service.engine.AppendJournal(ctx, entry)
+	return err
 }

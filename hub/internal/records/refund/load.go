@@ -140,7 +140,7 @@ func (s *Service) requestStatus(view sdk.InstanceView) (_ *contract.Status, isAb
 // neverStarted reports whether a flow has reserved for a payment that is stored nowhere, and can no longer start it. Only the operations
 // store can tell such a payment from one that has expired.
 func (b *Book) neverStarted(r reservation) bool {
-	if b.expired || b.endedAt.IsZero() || !slices.Contains(b.Original.Remainder.Started, r.TransferID) {
+	if b.expired || b.endedAt.IsZero() || r.Starter != nil || !slices.Contains(b.Original.Remainder.Started, r.TransferID) {
 		return false
 	}
 	return b.service.now().Sub(b.endedAt) > cancelGrace && b.service.archive.Keeps(r.at)

@@ -77,20 +77,19 @@ func (s Set) unfitKind(l payment.Leg) string {
 	return s.pooled[account{l.Tenant, l.Account}]
 }
 
-// Account returns the account of an end in a payment, as a leg without an id, a side or an amount. It uses what the payment's lookups
-// have recorded, because an alias may be another customer's by now.
-func (s Set) Account(p *payment.Payment, e End) (payment.Leg, *payment.Rejection) {
+// Account returns a tenant's account of an end in a payment, as a leg without an id, a side or an amount. It uses what the payment's
+// lookups have recorded, because an alias may be another customer's by now.
+func (s Set) Account(p *payment.Payment, tenant string, e End) (payment.Leg, *payment.Rejection) {
 	reject := func(format string, args ...any) (payment.Leg, *payment.Rejection) {
 		return payment.Leg{}, &payment.Rejection{Code: contract.CodeNotAdmitted, Reason: fmt.Sprintf(format, args...), Step: payment.StepFlow}
 	}
-	owner := p.Terms.Owner()
 	if e.IsFixed() {
-		return e.fixedAt(owner), nil
+		return e.fixedAt(tenant), nil
 	}
 	party := p.Leg(e.Party)
 	switch {
-	case party.OnRail(), party.Tenant != owner:
-		return reject("the %s has no account at the tenant %s", e.Party, owner)
+	case party.OnRail(), party.Tenant != tenant:
+		return reject("the %s has no account at the tenant %s", e.Party, tenant)
 	case party.InJournal(), party.Role == payment.RoleSuspense, party.ReplacesPayee():
 		return reject("the %s's leg is not at its own account", e.Party)
 	case party.Account == "":
@@ -113,10 +112,10 @@ func (s Set) Account(p *payment.Payment, e End) (payment.Leg, *payment.Rejection
 }
 
 // AccountAt is [Set.Account] for the end that a flow has written, which can only be a party's.
-func (s Set) AccountAt(p *payment.Payment, text string) (payment.Leg, *payment.Rejection) {
+func (s Set) AccountAt(p *payment.Payment, tenant, text string) (payment.Leg, *payment.Rejection) {
 	end, err := ParseEnd(text)
 	if err != nil {
 		return payment.Leg{}, &payment.Rejection{Code: contract.CodeInvalidRequest, Reason: err.Error()}
 	}
-	return s.Account(p, end)
+	return s.Account(p, tenant, end)
 }

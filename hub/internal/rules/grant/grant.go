@@ -15,7 +15,7 @@ import (
 	"github.com/payhub/payhub/internal/payment"
 )
 
-// Grant lets the flow of a payment move money for one of its parties.
+// Grant lets the flow or a committed hook of a payment move money for one of its parties.
 type Grant struct {
 	Name     string
 	From, To End
@@ -27,8 +27,8 @@ type Grant struct {
 // Party returns the id of the leg whose party the grant serves.
 func (g Grant) Party() string { return g.To.Party }
 
-// PaysPayer reports whether the grant credits the payer's own account, which it may do before the hold.
-func (g Grant) PaysPayer() bool { return g.To == End{Party: payment.PayerLeg} }
+// IsOverdraft reports whether the grant credits the payer from another account of the payer, which it may do before the hold.
+func (g Grant) IsOverdraft() bool { return g.To == End{Party: payment.PayerLeg} && !g.From.IsFixed() }
 
 // PassesOnCredit reports whether the grant pays from the payee's own account, and so only from this payment's credit.
 func (g Grant) PassesOnCredit() bool { return g.From == End{Party: payment.PayeeLeg} }
@@ -87,7 +87,7 @@ func (s Set) addNamed(t config.Tenant, written config.Grant, retention time.Dura
 	case !validName.MatchString(g.Name):
 		return errors.New("name must have 1 to 32 letters, digits, hyphens and underscores")
 	case written.Process == "":
-		return errors.New("set process to the id of the payment's flow")
+		return errors.New("set process to the id of the payment's flow or committed hook")
 	case written.Version != "", written.Payer != "", len(written.Payees) > 0:
 		return errors.New("a grant with a name has from and to, and no version, payer or payees")
 	case isTaken:
@@ -106,7 +106,19 @@ func (s Set) addNamed(t config.Tenant, written config.Grant, retention time.Dura
 		return fmt.Errorf("to: %w", err)
 	}
 	s.grants[at] = g
-	return g.checkEnds()
+	return cmp.Or(g.checkEnds(), g.checkSide(t.Hooks, written.Process))
+}
+
+// checkSide rejects a grant that its committed hook could never use.
+func (g Grant) checkSide(hooks config.Hooks, process string) error {
+	own, other := hooks.Payer, hooks.Payee
+	if g.Party() == payment.PayeeLeg {
+		own, other = other, own
+	}
+	if other.Commits(process) && !own.Commits(process) {
+		return fmt.Errorf("it serves the %s, and a hook acts only for its own side: bind %q in hooks.%[1]s.committed", g.Party(), process)
+	}
+	return nil
 }
 
 // checkEnds keeps one party's order from moving the money of another.
@@ -126,6 +138,9 @@ func (g Grant) checkEnds() error {
 	return nil
 }
 
+// maxCountEver bounds a register that never expires.
+const maxCountEver = 1000
+
 // limitOf validates the limit of a grant, with or without a name.
 func limitOf(t config.Tenant, written config.Grant, retention time.Duration) (limit payment.GrantLimit, err error) {
 	limit = payment.GrantLimit{
@@ -133,9 +148,12 @@ func limitOf(t config.Tenant, written config.Grant, retention time.Duration) (li
 		TimeZone: cmp.Or(t.Reconciliation.TimeZone, t.AccountSystem.TimeZone),
 	}
 	length, known := velocity.Periods[velocity.Period(limit.Period)]
+	isEver := velocity.Period(limit.Period) == velocity.Ever && IsNamed(written)
 	switch {
-	case !known:
-		return limit, errors.New("limit.period must be hour, day, week or month")
+	case isEver && (limit.Count < 1 || limit.Count > maxCountEver):
+		return limit, fmt.Errorf("limit.period ever needs a limit.count of 1 to %d", maxCountEver)
+	case !known && !isEver:
+		return limit, errors.New("limit.period must be hour, day, week or month, or ever in a grant with a name")
 	case retention < length:
 		return limit, fmt.Errorf("limit.period needs an engine.idempotency.retention of at least %s", length)
 	case limit.Count < 0:
@@ -143,7 +161,12 @@ func limitOf(t config.Tenant, written config.Grant, retention time.Duration) (li
 	case IsNamed(written) && written.Limit.Attribute+written.Limit.Value != "":
 		return limit, errors.New("the limit of a grant has no attribute or value")
 	}
-	if limit.Amount, err = money.Parse(written.Limit.Amount, written.Limit.Currency); err != nil {
+	if isEver && written.Limit.Amount == "" { // The count and most bound it.
+		limit.Amount.Currency, err = money.ParseCurrency(written.Limit.Currency)
+	} else {
+		limit.Amount, err = money.Parse(written.Limit.Amount, written.Limit.Currency)
+	}
+	if err != nil {
 		return limit, fmt.Errorf("limit.amount and limit.currency: %w", err)
 	}
 	_, err = time.LoadLocation(limit.TimeZone)

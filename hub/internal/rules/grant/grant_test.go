@@ -59,7 +59,7 @@ func TestAnAttributeNamesAnAccountOfItsOwnSystem(t *testing.T) {
 	p := &payment.Payment{Terms: payment.Terms{Tenant: "green"}, Legs: []payment.Leg{payer}}
 	p.Lookups.AccountAttributes = map[string]map[string]string{payment.PayerLeg: {"savings": "2"}}
 
-	found, rejection := Set{}.Account(p, End{Party: payment.PayerLeg, Attribute: "savings"})
+	found, rejection := Set{}.Account(p, p.Terms.Owner(), End{Party: payment.PayerLeg, Attribute: "savings"})
 	if rejection != nil || found.Account != "core:2" || found.Place != payer.Place {
 		t.Errorf("the account is %s at %s: %v", found.Account, found.Place, rejection)
 	}

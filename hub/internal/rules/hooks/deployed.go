@@ -50,7 +50,7 @@ func (s *Starter) IsDeployed(ctx context.Context, b contract.Binding) (bool, err
 }
 
 // probe makes a call that fails with NotFound if the binding is not deployed; Zeebe's protocol has no query for that. It starts
-// nothing, because no element has an id with a space.
+// nothing, because no element has an id with a space. A decision gets no variables, by which a scenario recognises a probe.
 func (s *Starter) probe(ctx context.Context, b contract.Binding) (err error) {
 	if b.Decision != "" {
 		_, err = s.Gateway().EvaluateDecision(ctx, &gatewaypb.EvaluateDecisionRequest{DecisionId: b.Decision})

@@ -24,8 +24,8 @@ func CheckDirectStart(tenants *tenant.Directory, processID, variables string) (i
 		_ = json.Unmarshal(named[name], &id) // any other value names no tenant
 		t, known := tenants.Get(id)
 		isPayment = isPayment || known
-		for _, call := range append(t.BoundHooks(contract.RolePayer), t.BoundHooks(contract.RolePayee)...) {
-			if call.Hook != contract.HookNotification {
+		for _, call := range t.AllHooks() {
+			if call.IsCheck() {
 				return true, fmt.Errorf("a payment that is started at the engine would skip the %s hook of tenant %q: "+
 					"use the payment API, or name a process that is no payment flow by its id", call.Hook, id)
 			}

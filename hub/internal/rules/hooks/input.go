@@ -84,7 +84,32 @@ func paymentFor(call contract.HookCall, r contract.HookRequest) (fields map[stri
 	if origin := originFor(call, r); origin != (contract.PaymentOrigin{}) && fields != nil {
 		fields[fieldOrigin] = originFields(origin)
 	}
+	if fields != nil {
+		fields[FieldFees] = feesFor(call, r.Run)
+	}
 	return fields, nil
+}
+
+// FieldFees is the field of a hook's variable payment that has what its tenant's fees hooks have charged so far, by their ids.
+const FieldFees = "fees"
+
+func feesFor(call contract.HookCall, run contract.HookRun) map[string]any {
+	fees := noFees(call.FeeIDs)
+	for _, fee := range run.AllFees() {
+		if fee.Tenant == call.Tenant {
+			fees[fee.ID] = json.Number(fee.Fee.Value)
+		}
+	}
+	return fees
+}
+
+// noFees has a zero for the default ids, and for some others.
+func noFees(ids []string) map[string]any {
+	fees := map[string]any{}
+	for _, id := range append([]string{contract.FeeTariff, contract.FeePayeeTariff}, ids...) {
+		fees[id] = json.Number("0")
+	}
+	return fees
 }
 
 // decisionInputs returns the variables of a hook's decision. A declared field that the flow has left out is null. A strict

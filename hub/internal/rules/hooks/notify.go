@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"strconv"
 	"time"
 
 	"google.golang.org/grpc/codes"
@@ -32,6 +33,9 @@ type Engine interface {
 
 func notificationKey(n contract.Notification) sdk.OnceKey {
 	key := sdk.OnceKey{Tenant: n.Owner, API: apiNotification, Key: n.TransactionID + ":" + n.Role}
+	if n.Entry > 0 {
+		key.Key += ":" + strconv.Itoa(n.Entry)
+	}
 	if n.Late {
 		key.Key += ":late"
 	}
@@ -67,12 +71,16 @@ func Notify(ctx context.Context, engine Engine, now time.Time, n contract.Notifi
 	}
 	key := notificationKey(n)
 	key.Key += ":" + string(outcome.State)
-	_, _, err = engine.CreateOnce(ctx, sdk.Once{
+	call := contract.HookCall{Binding: contract.Binding{Process: n.Process}, Tenant: n.Tenant, Role: n.Role, Hook: contract.HookNotification}
+	once := sdk.Once{
 		OnceKey: key, BodyHash: []byte{1}, ProcessID: n.Process,
 		Variables: withTraceOf(view, map[string]any{"payment": outcome, "role": n.Role}),
-	})
-	if status.Code(err) == codes.NotFound {
-		err = &BindingError{NotDeployed(contract.HookCall{Binding: contract.Binding{Process: n.Process}, Tenant: n.Tenant, Role: n.Role, Hook: contract.HookNotification})}
+	}
+	if p.Terms.Ruleset().Products {
+		once.Journal = journal.SubjectOfHook(p, call).Open()
+	}
+	if _, _, err = engine.CreateOnce(ctx, once); status.Code(err) == codes.NotFound {
+		err = &BindingError{NotDeployed(call)}
 	}
 	n.Notified = outcome.State
 	return n, err
@@ -91,26 +99,33 @@ func withTraceOf(view sdk.InstanceView, variables map[string]any) map[string]any
 // NotifyAgain watches a payment again whose final state has changed, such as an ABORTED one that succeeded late. It is idempotent,
 // and does nothing for a payment without a notification hook.
 func NotifyAgain(ctx context.Context, engine Engine, p contract.EndedPayment) error {
-	owner := cmp.Or(p.Tenant, p.PayeeTenant)
 	for _, role := range []string{contract.RolePayer, contract.RolePayee} {
-		first, err := engine.Lookup(ctx, notificationKey(contract.Notification{Owner: owner, TransactionID: p.TransactionID, Role: role}))
-		if errors.Is(err, sdk.ErrNotFound) {
-			continue
-		}
-		var v struct {
-			Notification contract.Notification `json:"notification"`
-		}
-		if err == nil {
-			err = json.Unmarshal(first.Variables, &v)
-		}
-		// A watcher that last reported IN_DOUBT is still polling. Any other may have read a final state that no longer holds.
-		if n := v.Notification; err == nil && n.Notified != contract.InDoubt {
-			n.Late, n.Final = true, false
-			_, _, err = engine.CreateOnce(ctx, watcher(n))
-		}
-		if err != nil {
-			return err
+		n := contract.Notification{Owner: cmp.Or(p.Tenant, p.PayeeTenant), TransactionID: p.TransactionID, Role: role}
+		for ; ; n.Entry++ {
+			first, err := engine.Lookup(ctx, notificationKey(n))
+			if errors.Is(err, sdk.ErrNotFound) {
+				break
+			}
+			if err == nil {
+				err = watchAgain(ctx, engine, first)
+			}
+			if err != nil {
+				return err
+			}
 		}
 	}
 	return nil
+}
+
+func watchAgain(ctx context.Context, engine Engine, first sdk.InstanceView) error {
+	var v struct {
+		Notification contract.Notification `json:"notification"`
+	}
+	err := json.Unmarshal(first.Variables, &v)
+	// A watcher that last reported IN_DOUBT is still polling. Any other may have read a final state that no longer holds.
+	if n := v.Notification; err == nil && n.Notified != contract.InDoubt {
+		n.Late, n.Final = true, false
+		_, _, err = engine.CreateOnce(ctx, watcher(n))
+	}
+	return err
 }

@@ -15,6 +15,7 @@ import (
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/payment"
 )
 
 // Evaluate evaluates a decision. failure is set if the decision is deployed but cannot be evaluated for these variables.
@@ -27,9 +28,11 @@ func Run(ctx context.Context, evaluate Evaluate, listed Attributes, r contract.H
 	if err != nil {
 		return contract.HookRun{}, err
 	}
-	run := contract.HookRun{Index: r.Run.Index, HookFee: r.Run.HookFee, PayeeFee: r.Run.PayeeFee}
+	run := contract.HookRun{Index: r.Run.Index, HookFee: r.Run.HookFee, PayeeFee: r.Run.PayeeFee, Fees: slices.Clone(r.Run.Fees)}
+	called := r.Run
 	for ; run.Index < len(r.Hooks); run.Index++ {
 		call, output, failure := r.Hooks[run.Index], []byte(r.Output), ""
+		r.Run = run // The hook reads the fees so far.
 		switch {
 		case call.Decision != "":
 			output, failure, err = decide(ctx, evaluate, listed, call, r, amount)
@@ -39,7 +42,7 @@ func Run(ctx context.Context, evaluate Evaluate, listed Attributes, r contract.H
 			if err != nil {
 				return run, err
 			}
-		case r.Run.Process == "" || run.Index > r.Run.Index: // not called yet
+		case called.Process == "" || run.Index > called.Index: // not called yet
 			run.Process, run.Role, run.Origin = call.Process, call.Role, originFor(call, r)
 			if attributes := r.AccountAttributes[call.Role]; attributes != nil {
 				run.AccountAttributes = &attributes
@@ -49,11 +52,12 @@ func Run(ctx context.Context, evaluate Evaluate, listed Attributes, r contract.H
 			}
 			return run, err
 		}
-		fee := &run.HookFee
-		if call.Role == contract.RolePayee {
-			fee = &run.PayeeFee
+		var fee contract.HookFee
+		rejection := apply(call, output, failure, amount, &fee)
+		if err := addFee(&run, call, fee); err != nil && rejection.Code == "" {
+			rejection = hookFailed(call, err)
 		}
-		if rejection := apply(call, output, failure, amount, fee); rejection.Code != "" {
+		if rejection.Code != "" {
 			if call.Confidential && rejection.Code != contract.CodeHookFailed {
 				rejection = contract.Result{Code: contract.CodePayeeRejected, Reason: "the payee's institution rejected the payment"}
 			}
@@ -63,6 +67,22 @@ func Run(ctx context.Context, evaluate Evaluate, listed Attributes, r contract.H
 	}
 	run.Outcome = contract.Done
 	return run, nil
+}
+
+// addFee keeps a hook's fee, if it has one.
+func addFee(run *contract.HookRun, call contract.HookCall, fee contract.HookFee) error {
+	switch {
+	case fee.Fee.Value == "":
+	case !call.Legs && run.Fee.Value != "":
+		return errors.New("it returned a second fee, which needs a flow with legs")
+	case call.Role == contract.RolePayee:
+		run.PayeeFee = fee
+	case call.FeeID == "" || !call.Legs:
+		run.HookFee = fee
+	default:
+		run.Fees = append(run.Fees, fee)
+	}
+	return nil
 }
 
 // Digest identifies a list of hooks. It is empty if the list is.
@@ -133,9 +153,14 @@ func apply(call contract.HookCall, output []byte, failure string, amount contrac
 		err = setFee(call, r, amount, fee)
 	}
 	if err != nil {
-		return contract.Result{Code: contract.CodeHookFailed, Reason: fmt.Sprintf("the %s hook %q failed: %s", call.Hook, call.Process+call.Decision, err)}
+		return hookFailed(call, err)
 	}
 	return contract.Result{}
+}
+
+func hookFailed(call contract.HookCall, cause error) contract.Result {
+	reason := fmt.Sprintf("the %s hook %q failed: %s", call.Hook, call.Process+call.Decision, cause)
+	return contract.Result{Code: contract.CodeHookFailed, Reason: reason}
 }
 
 // parse reads an object, or the bare value that a decision with one output has: a boolean is allowed, and a number is the fee.
@@ -186,7 +211,8 @@ func setFee(call contract.HookCall, r result, amount contract.Amount, into *cont
 	case r.FeeBearer == "PAYEE" && !call.Legs:
 		return errors.New("it returned a fee for the payee, which needs a flow with legs")
 	case call.FeeAccount == "":
-		return fmt.Errorf("it returned a fee, but neither fees.accounts.%s nor hooks.payer.feeAccount is set", amount.Currency)
+		return fmt.Errorf("it returned a fee, but neither fees.accounts.%s nor hooks.payer.feeAccount is set, "+
+			"or its entry's own accounts lack that currency", amount.Currency)
 	}
 	total, err := money.Parse(amount.Value, amount.Currency)
 	if err == nil {
@@ -195,7 +221,7 @@ func setFee(call contract.HookCall, r result, amount contract.Amount, into *cont
 	if most := call.MaxFee.Of(total); err == nil && call.MaxFee.Percent > 0 && fee.Minor > most.Minor {
 		return fmt.Errorf("its fee is %s, and the tenant's fees.maxPercent and fees.maxFlat allow %s: %s", fee, most, money.FeeBoundHint(fee))
 	}
-	*into = contract.HookFee{Tenant: call.Tenant, Account: call.FeeAccount, Fee: contract.Amount{Value: fee.Decimal(), Currency: amount.Currency}}
+	*into = contract.HookFee{ID: call.FeeID, Tenant: call.Tenant, Account: call.FeeAccount, Fee: payment.Wire(fee)}
 	if ofPayee || r.FeeBearer == "PAYEE" {
 		into.Bearer = "PAYEE"
 	}

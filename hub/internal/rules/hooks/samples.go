@@ -23,7 +23,7 @@ func SamplePayment() map[string]any {
 	profile := payment.Profile{BankCode: "058", Attributes: attributes}
 	terms.Instruction = payment.Instruction{From: profile, To: profile, Description: "Text", Purpose: "SALA", Attributes: attributes}
 	sample := inputOf(terms, holder, holder)
-	sample[fieldAccountAttributes] = attributes
+	sample[fieldAccountAttributes], sample[FieldFees] = attributes, noFees(nil)
 	sample[fieldOrigin] = originFields(contract.PaymentOrigin{
 		Entrance: contract.EntranceAPI, Caller: "key:shop", BatchID: "3", ParentID: "4", StartName: "sweep",
 	})
@@ -39,12 +39,12 @@ func Samples() map[string]decision.Input {
 	}
 }
 
-// SampleWith is [SamplePayment] for an account that has some attributes.
-func SampleWith(attributes []string) map[string]any {
+// SampleWith is [SamplePayment] for an account that has some attributes, at a tenant whose fees have some further ids.
+func SampleWith(attributes, feeIDs []string) map[string]any {
 	sample, values := SamplePayment(), map[string]any{}
 	for _, name := range attributes {
 		values[name] = "1"
 	}
-	sample[fieldAccountAttributes] = values
+	sample[fieldAccountAttributes], sample[FieldFees] = values, noFees(feeIDs)
 	return sample
 }

@@ -10,19 +10,27 @@ import (
 	"slices"
 
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/connectors/sdk/trace"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/journal"
 )
 
 // apiScreening is the namespace of the idempotency keys of the hook processes that a [Screener] starts.
 const apiScreening = "hook.screening"
 
-// Require returns the hooks that a payment with legs has to pass, and what its terms keep of them.
+// Require returns the hooks that a payment with legs has to pass, and what its terms keep of all that are bound.
 func Require(terms payment.Terms, bound []contract.HookCall) (calls []contract.HookCall, checks payment.Checks) {
+	var committed []contract.HookCall
 	for _, call := range bound {
 		switch {
+		case call.Hook == contract.HookCommitted:
+			if terms.MayEarn() {
+				committed = append(committed, call)
+			}
+			continue
 		case call.Hook == contract.HookScreening:
 			checks.Screenings = append(checks.Screenings, call)
 		case terms.PassesOn(), terms.IsGranted(), payment.LeavesSuspense(terms), payment.GoesBackToSuspense(terms):
@@ -34,10 +42,17 @@ func Require(terms payment.Terms, bound []contract.HookCall) (calls []contract.H
 		}
 		calls, checks.Hooks = append(calls, call), true
 	}
+	if terms.Ruleset().Products {
+		for _, c := range calls {
+			binding := contract.HookCall{Binding: c.Binding, Tenant: c.Tenant, Role: c.Role, Hook: c.Hook, FeeID: c.FeeID}
+			checks.Products = append(checks.Products, binding)
+		}
+		checks.Products = append(checks.Products, committed...)
+	}
 	return calls, checks
 }
 
-// Screener runs screening hooks outside a payment's flow, so that they cover a customer wherever the flow adds one.
+// Screener runs hooks outside a payment's flow. Its screening covers a customer wherever the flow adds one.
 type Screener struct {
 	Engine     Engine
 	Evaluate   Evaluate
@@ -46,28 +61,51 @@ type Screener struct {
 	Tenants func() (*tenant.Directory, error)
 }
 
+// instanceOf returns the idempotency key and the journal with which the process of a hook starts.
+type instanceOf func(contract.HookCall) (id string, _ *sdk.Journal)
+
+// journalOf returns the journal of a hook's separate instance. Before data format 9 that has no subject.
+func journalOf(subject journal.Subject, terms payment.Terms) *sdk.Journal {
+	if terms.Ruleset().Products || len(terms.Products) > 0 {
+		return subject.Open()
+	}
+	return protectInputs(sdk.Journal{Name: apiScreening, Variables: struct{}{}})
+}
+
 // Screen runs the hooks with the customer of a credit leg as the payee. The result has no outcome while a hook's process is running.
 func (s Screener) Screen(ctx context.Context, p *payment.Payment, l *payment.Leg) (contract.Result, error) {
 	calls, err := s.callsFor(p, l)
 	if err != nil {
 		return contract.Result{}, err
 	}
-	attributes := p.Lookups.AccountAttributes
-	request := contract.HookRequest{
-		Hooks:             calls,
-		AccountAttributes: map[string]map[string]string{contract.RolePayer: attributes[payment.PayerLeg], contract.RolePayee: attributes[l.ID]},
-		Origin:            payment.OriginFor(p.Terms, p.Terms.Owner()),
-	}
-	terms := termsTo(p.Terms, l)
-	terms.Amount = payment.Principal(p)
-	if request.Payment, err = json.Marshal(inputOf(terms, *p.Leg(payment.PayerLeg), *l)); err != nil {
+	request, err := requestAbout(p, termsTo(p.Terms, l), l)
+	if err != nil {
 		return contract.Result{}, err
 	}
-	run, err := s.run(ctx, request, func(c contract.HookCall) string {
+	request.Hooks = calls
+	run, err := s.run(ctx, request, func(c contract.HookCall) (string, *sdk.Journal) {
 		process := sha256.Sum256([]byte(c.Process)) // a further tenant may bind another one meanwhile
-		return fmt.Sprintf("%s:%d:%s:%s:%.8x", p.Terms.TransactionID, p.History.AcceptedAt, c.Role, payment.Fingerprint(p, l), process[:])
+		id := fmt.Sprintf("%s:%d:%s:%s:%.8x", p.Terms.TransactionID, p.History.AcceptedAt, c.Role, payment.Fingerprint(p, l), process[:])
+		return id, journalOf(journal.SubjectOfHook(p, c), p.Terms)
 	})
 	return run.Result, err
+}
+
+// requestAbout returns what hooks learn of a payment, with the terms and the credit that they are to see. It names no hook yet.
+func requestAbout(p *payment.Payment, terms payment.Terms, credit *payment.Leg) (r contract.HookRequest, err error) {
+	attributes := p.Lookups.AccountAttributes
+	r.AccountAttributes = map[string]map[string]string{
+		contract.RolePayer: attributes[payment.PayerLeg], contract.RolePayee: attributes[credit.ID],
+	}
+	r.Origin = payment.OriginFor(p.Terms, p.Terms.Owner())
+	for _, call := range p.Terms.Products {
+		if l := p.Leg(call.FeeLeg()); l != nil && call.Hook == contract.HookFees {
+			r.Run.Fees = append(r.Run.Fees, contract.HookFee{ID: l.ID, Tenant: call.Tenant, Fee: payment.Wire(l.Amount)})
+		}
+	}
+	terms.Amount = payment.Principal(p)
+	r.Payment, err = json.Marshal(inputOf(terms, *p.Leg(payment.PayerLeg), *credit))
+	return r, err
 }
 
 // Quote runs the payee's hooks for a payment that a scheme may bring. The result has no outcome while a hook's process is running.
@@ -75,26 +113,27 @@ func (s Screener) Screen(ctx context.Context, p *payment.Payment, l *payment.Leg
 func (s Screener) Quote(
 	ctx context.Context, id string, calls []contract.HookCall, terms payment.Terms, payee payment.Leg,
 ) (_ contract.HookRun, err error) {
-	reviews := func(c contract.HookCall) bool { return c.Hook == contract.HookScreening && c.Process != "" }
-	request := contract.HookRequest{Hooks: slices.DeleteFunc(slices.Clone(calls), reviews)}
+	needsPayment := func(c contract.HookCall) bool { return c.Hook != contract.HookFees && c.Process != "" }
+	request := contract.HookRequest{Hooks: slices.DeleteFunc(slices.Clone(calls), needsPayment)}
 	request.Origin = contract.PaymentOrigin{Entrance: contract.EntranceRail, Caller: payment.CreatedByRail(terms.PayerRail)}
 	if request.Payment, err = json.Marshal(inputOf(terms, payment.Leg{}, payee)); err != nil {
 		return contract.HookRun{}, err
 	}
-	return s.run(ctx, request, func(contract.HookCall) string { return "quote:" + id })
+	return s.run(ctx, request, func(c contract.HookCall) (string, *sdk.Journal) {
+		return "quote:" + id, journalOf(journal.SubjectOfQuote(c, terms.Amount.Currency), terms)
+	})
 }
 
-// run continues until a hook's process is running, or the hooks have a result. id gives the idempotency key of a hook's process.
-func (s Screener) run(
-	ctx context.Context, request contract.HookRequest, id func(contract.HookCall) string,
-) (_ contract.HookRun, err error) {
+// run continues until a hook's process is running, or the hooks have a result.
+func (s Screener) run(ctx context.Context, request contract.HookRequest, instance instanceOf) (_ contract.HookRun, err error) {
 	for {
 		request.Run, err = Run(ctx, s.Evaluate, s.Attributes, request)
 		if err != nil || request.Run.Process == "" {
 			return request.Run, err
 		}
 		call := request.Hooks[request.Run.Index]
-		view, err := s.call(ctx, sdk.OnceKey{Tenant: call.Tenant, API: apiScreening, Key: id(call)}, request)
+		id, opened := instance(call)
+		view, err := s.call(ctx, sdk.OnceKey{Tenant: call.Tenant, API: apiScreening, Key: id}, opened, request)
 		if err != nil || !view.Ended {
 			return contract.HookRun{}, err
 		}
@@ -138,34 +177,45 @@ func termsTo(t payment.Terms, l *payment.Leg) payment.Terms {
 	return t
 }
 
-// call starts a hook's process once, and returns its instance.
-func (s Screener) call(ctx context.Context, key sdk.OnceKey, r contract.HookRequest) (sdk.InstanceView, error) {
+// call starts the process of the request's current hook once, and returns its instance.
+func (s Screener) call(ctx context.Context, key sdk.OnceKey, opened *sdk.Journal, r contract.HookRequest) (sdk.InstanceView, error) {
 	view, err := s.Engine.Lookup(ctx, key)
 	if !errors.Is(err, sdk.ErrNotFound) {
 		return view, err
 	}
-	fields, err := paymentFor(r.Hooks[r.Run.Index], r)
-	if err != nil {
-		return view, err
-	}
-	variables := map[string]any{"payment": fields, "role": r.Run.Role}
-	if r.Hooks[r.Run.Index].Strict {
-		amount, err := amountOf(r)
-		if err != nil {
-			return view, err
-		}
-		options := map[string]any{record.StrictAmount: amount.Value}
-		if r.Run.StrictInput != nil {
-			variables["payment"], options[record.StrictProcess] = r.Run.StrictInput, "payment"
-		}
-		variables[record.StrictVariable] = options
-	}
-	_, _, err = s.Engine.CreateOnce(ctx, sdk.Once{
-		OnceKey: key, BodyHash: []byte{1}, ProcessID: r.Run.Process, Variables: variables,
-		Journal: protectInputs(sdk.Journal{Name: apiScreening, Variables: struct{}{}}),
-	})
-	if err != nil {
+	if err := s.start(ctx, key, opened, r.Hooks[r.Run.Index], r); err != nil {
 		return view, err
 	}
 	return s.Engine.Lookup(ctx, key)
+}
+
+// start starts a hook's process as a separate instance, once for its key.
+func (s Screener) start(ctx context.Context, key sdk.OnceKey, opened *sdk.Journal, call contract.HookCall, r contract.HookRequest) error {
+	variables, err := s.variablesFor(call, r)
+	if err != nil {
+		return err
+	}
+	if traced := trace.From(ctx).String(); traced != "" && call.Hook == contract.HookCommitted {
+		variables[trace.Parent] = traced
+	}
+	_, _, err = s.Engine.CreateOnce(ctx, sdk.Once{
+		OnceKey: key, BodyHash: []byte{1}, ProcessID: call.Process, Variables: variables, Journal: opened,
+	})
+	return err
+}
+
+func (s Screener) variablesFor(call contract.HookCall, r contract.HookRequest) (map[string]any, error) {
+	fields, err := paymentFor(call, r)
+	variables := map[string]any{"payment": fields, "role": call.Role}
+	if err != nil || !call.Strict {
+		return variables, err
+	}
+	amount, err := amountOf(r)
+	options := map[string]any{record.StrictAmount: amount.Value}
+	variables[record.StrictVariable] = options
+	if err == nil && call.StrictProcess {
+		options[record.StrictProcess] = "payment"
+		variables["payment"], err = strictInput(s.Attributes, call, r)
+	}
+	return variables, err
 }

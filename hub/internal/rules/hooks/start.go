@@ -1,8 +1,8 @@
-// Package hooks runs the screening, fee and notification hooks that tenants bind to their payments.
+// Package hooks runs the screening, fees, committed and notification hooks that tenants bind to their payments.
 //
 // Every payment starts through a [Starter], which adds the bindings of its tenants to the start variables. The payment flow passes
-// them to the flow payment-hooks, whose job is [Run]. A notification hook is started by [Notify] from a companion instance, outside
-// the payment.
+// them to the flow payment-hooks, whose job is [Run]. The other hooks are separate instances: the executor calls
+// [Screener.StartCommitted], and a companion instance calls [Notify].
 package hooks
 
 import (
@@ -62,30 +62,47 @@ type Parties struct {
 	Refund bool
 }
 
-// Bind adds the notification hooks to a start as its companions, and returns the hooks that the payment has to pass.
+// Bind adds the notification hooks to a start as its companions, and returns the other hooks.
 func Bind(once *sdk.Once, parties Parties) (calls []contract.HookCall) {
+	notifications := map[string]int{}
 	for _, call := range append(parties.Payer.BoundHooks(contract.RolePayer), parties.Payee.BoundHooks(contract.RolePayee)...) {
-		if call.Hook == contract.HookNotification {
+		call.Confidential = call.Tenant != parties.Owner
+		switch {
+		case call.Hook == contract.HookNotification:
 			once.Companions = append(slices.Clip(once.Companions), watcher(contract.Notification{
 				Process: call.Process, Tenant: call.Tenant, Role: call.Role, Owner: once.Tenant, API: once.API, TransactionID: once.Key,
+				Entry: notifications[call.Role],
 			}))
-			continue
+			notifications[call.Role]++
+		case call.Hook == contract.HookFees:
+			calls = append(calls, parties.priced(call, calls))
+		case call.IsCheck() || parties.Legs: // A payment without legs can use no grant.
+			calls = append(calls, call)
 		}
-		call.Confidential = call.Tenant != parties.Owner
-		if call.Hook == contract.HookFees {
-			t := parties.Payer
-			if call.Role == contract.RolePayee {
-				t = parties.Payee
-			}
-			call.FeeAccount, call.Rounding, call.Legs = t.FeeAccount(parties.Currency), string(t.Fees.Rounding), parties.Legs
-			call.MaxFee = t.Fees.Bound(parties.Currency)
-			if parties.Refund && !t.ChargesRefunds(call.Role) { // The hook still runs, because it may have limits.
-				call.QuotedFee = "0"
-			}
-		}
-		calls = append(calls, call)
 	}
 	return calls
+}
+
+// priced adds its tenant's rules to the call of a fees hook. earlier are the payment's hooks before it.
+func (p Parties) priced(call contract.HookCall, earlier []contract.HookCall) contract.HookCall {
+	t := p.Payer
+	if call.Role == contract.RolePayee {
+		t = p.Payee
+	}
+	entry := t.FeesEntry(call)
+	call.FeeAccount, call.Rounding, call.Legs = t.FeeAccount(p.Currency), string(t.Fees.Rounding), p.Legs
+	if len(entry.Accounts) > 0 { // A tax must not become income because its account lacks a currency.
+		call.FeeAccount = entry.Accounts[p.Currency]
+	}
+	call.MaxFee = t.Fees.Bound(p.Currency)
+	if p.Refund && !entry.Refunds { // The hook still runs, because it may have limits.
+		call.QuotedFee = "0"
+	}
+	// Two tenants do not know each other's ids, so the payee's gives way.
+	if slices.ContainsFunc(earlier, func(other contract.HookCall) bool { return other.FeeID == call.FeeID }) {
+		call.FeeID = ""
+	}
+	return call
 }
 
 // The flows of earlier releases that run hooks. A tenant may still bind its copy of one.

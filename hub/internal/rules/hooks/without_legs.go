@@ -18,6 +18,11 @@ import (
 // CreateOnce is that of the client, with hooks.
 func (s *Starter) CreateOnce(ctx context.Context, once sdk.Once) (sdk.Instance, bool, error) {
 	once, calls, err := Attach(s.tenants, once)
+	if terms, isPayment := observedTerms(once); err == nil && isPayment {
+		payer, _ := s.tenants.Get(terms.Tenant)
+		payee, _ := s.tenants.Get(terms.PayeeTenant)
+		err = s.CheckFormat(ctx, payer, payee)
+	}
 	if err == nil {
 		err = s.CheckDeployed(ctx, calls)
 	}
@@ -32,10 +37,7 @@ func (s *Starter) CreateOnce(ctx context.Context, once sdk.Once) (sdk.Instance, 
 // Attach adds the bound hooks to the start of a payment, and returns those that the payment has to pass. The bindings come from
 // the directory alone. Any other start is returned unchanged.
 func Attach(tenants *tenant.Directory, once sdk.Once) (_ sdk.Once, calls []contract.HookCall, err error) {
-	if once.Journal == nil {
-		return once, nil, nil
-	}
-	terms, isPayment := once.Journal.Variables.(observer.Terms)
+	terms, isPayment := observedTerms(once)
 	if !isPayment {
 		return once, nil, nil
 	}
@@ -56,6 +58,13 @@ func Attach(tenants *tenant.Directory, once sdk.Once) (_ sdk.Once, calls []contr
 			"or call one from this flow and list it in hooks.flows", once.ProcessID, calls[0].Hook, calls[0].Tenant)}
 	}
 	return once, calls, err
+}
+
+func observedTerms(once sdk.Once) (terms observer.Terms, isPayment bool) {
+	if once.Journal != nil {
+		terms, isPayment = once.Journal.Variables.(observer.Terms)
+	}
+	return terms, isPayment
 }
 
 // protectInputs makes the engine reject a client's change to what the payment's hooks and their reviewers see.

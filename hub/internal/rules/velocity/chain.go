@@ -39,6 +39,16 @@ type chain struct {
 	key     sdk.OnceKey
 	heads   *Heads
 	outcome func(context.Context, sdk.OnceKey) (contract.State, error)
+	// isPinned keeps every segment for ever.
+	isPinned bool
+}
+
+// append appends entries to a segment.
+func (ch chain) append(ctx context.Context, n int, entries ...sdk.Append) error {
+	if ch.isPinned {
+		entries = append([]sdk.Append{register.Pin()}, entries...)
+	}
+	return ch.segment(n).Append(ctx, entries...)
 }
 
 func (ch chain) segment(n int) register.Register {
@@ -79,7 +89,7 @@ func headOf[S folded](ctx context.Context, ch chain, n int, fold func([]sdk.Jour
 		case previous == nil: // a restore has removed the segment that this node remembers
 			n = 0
 		default:
-			if err := ch.segment(n).Append(ctx, sdk.Append{Name: entryCarried, Variables: previous.next(), Unique: true}); err != nil {
+			if err := ch.append(ctx, n, sdk.Append{Name: entryCarried, Variables: previous.next(), Unique: true}); err != nil {
 				return n, head, err
 			}
 		}
@@ -121,7 +131,7 @@ func (ch chain) enter(ctx context.Context, c claim) (bool, error) {
 		}
 		again := true
 		if t.fits(c) {
-			err = ch.segment(n).Append(ctx, sdk.Append{Name: entryClaim, Variables: c})
+			err = ch.append(ctx, n, sdk.Append{Name: entryClaim, Variables: c})
 		} else {
 			again, err = ch.recordOutcomes(ctx, n, t)
 		}

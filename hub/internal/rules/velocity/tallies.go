@@ -80,9 +80,17 @@ func hasNull(value any) bool {
 	return value == nil
 }
 
-// Count counts a payment once, and returns the tally of the window that ends now. A refund reads the tally, and is not counted.
-// now is the engine's time, in ms since the epoch.
-func (q Query) Count(ctx context.Context, p *payment.Payment, now int64) (contract.Tally, error) {
+// Read returns a tenant's tally of the window that ends now, in ms since the epoch, with its sums in a currency.
+func (q Query) Read(ctx context.Context, tenant, currency string, now int64) (contract.Tally, error) {
+	w, now, err := q.enter(ctx, tenant, member{}, false, now)
+	if err != nil {
+		return contract.Tally{}, err
+	}
+	return w.total(now/q.width, money.Currency(currency)), nil
+}
+
+// Count is [Query.Read] after it has counted a payment once. A refund is not counted.
+func (q Query) Count(ctx context.Context, tenant string, p *payment.Payment, now int64) (contract.Tally, error) {
 	principal := payment.Principal(p)
 	amount, err := money.Parse(principal.Value, principal.Currency)
 	if err != nil {
@@ -95,11 +103,11 @@ func (q Query) Count(ctx context.Context, p *payment.Payment, now int64) (contra
 	// Earlier releases counted each spelling of a phone number apart, and those payments are still in the window.
 	canonical, earlier := q.withDigitsOf(p.Terms.Payer, p.Terms.Payee), &window{}
 	if canonical.request != q.request {
-		if earlier, _, err = q.enter(ctx, p.Terms.Owner(), own, false, now); err != nil {
+		if earlier, _, err = q.enter(ctx, tenant, own, false, now); err != nil {
 			return contract.Tally{}, err
 		}
 	}
-	w, now, err := canonical.enter(ctx, p.Terms.Owner(), own, counts && !earlier.seen[own.Payment], now)
+	w, now, err := canonical.enter(ctx, tenant, own, counts && !earlier.seen[own.Payment], now)
 	if err != nil {
 		return contract.Tally{}, err
 	}
@@ -199,12 +207,12 @@ func (at *position) append(ctx context.Context, c count) (_ *window, appendedAt 
 
 // lookUp returns the news about some members. Of too many it takes the oldest and the newest, so that payments which wait for a review
 // do not keep the others in the window's entries.
-func (t Tallies) lookUp(ctx context.Context, members []member) (found []news, _ error) {
+func (at *position) lookUp(ctx context.Context, members []member) (found []news, _ error) {
 	if len(members) > maxLookups {
 		members = slices.Concat(members[:maxLookups/2], members[len(members)-maxLookups/2:])
 	}
 	for _, m := range members {
-		view, err := t.Engine.Lookup(ctx, m.Payment)
+		view, err := at.Engine.Lookup(ctx, m.Payment)
 		if err != nil && !errors.Is(err, sdk.ErrNotFound) {
 			return nil, err
 		}
@@ -212,11 +220,35 @@ func (t Tallies) lookUp(ctx context.Context, members []member) (found []news, _ 
 		switch {
 		case p == nil: // It has expired, or a restore has lost it.
 			found = append(found, news{Payment: m.Payment, HasLeft: true})
-		case p.History.Final == contract.Aborted:
+		case p.History.Final == contract.Aborted && p.Closed(): // As for a limit, an unconfirmed rejection may still turn into a success.
 			found = append(found, news{Payment: m.Payment, State: contract.Aborted, HasLeft: true})
-		case p.History.Final == contract.Committed && (p.Flow.Ended || !m.IsCommitted):
-			found = append(found, news{Payment: m.Payment, State: contract.Committed, HasLeft: p.Flow.Ended})
+		case p.History.Final == contract.Committed:
+			stays, err := at.mayCountAgain(ctx, p)
+			if err != nil {
+				return nil, err
+			}
+			if !stays || !m.IsCommitted {
+				found = append(found, news{Payment: m.Payment, State: contract.Committed, HasLeft: !stays})
+			}
 		}
 	}
 	return found, nil
+}
+
+// mayCountAgain reports whether a COMMITTED payment's flow, or one of the tenant's committed hooks, has yet to end.
+func (at *position) mayCountAgain(ctx context.Context, p *payment.Payment) (bool, error) {
+	if !p.Flow.Ended || !p.Flow.HooksStarted {
+		return !p.Flow.Ended || payment.MayStartCommittedHooks(p), nil
+	}
+	for _, call := range p.Terms.CommittedHooks() {
+		if call.Tenant != at.tenant {
+			continue
+		}
+		switch view, err := at.Engine.Lookup(ctx, journal.KeyOfCommittedHook(p, call)); {
+		case errors.Is(err, sdk.ErrNotFound):
+		case err != nil || !view.Ended:
+			return true, err
+		}
+	}
+	return false, nil
 }

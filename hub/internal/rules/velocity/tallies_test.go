@@ -84,7 +84,7 @@ func (c *counter) wait(p *payment.Payment) *payment.Payment {
 
 // countAt counts a payment whose job was delivered at a time.
 func (c *counter) countAt(p *payment.Payment, delivered int64) contract.Tally {
-	tally, err := c.query.Count(c.t.Context(), p, delivered)
+	tally, err := c.query.Count(c.t.Context(), p.Terms.Owner(), p, delivered)
 	if err != nil {
 		c.t.Error(err)
 	}

@@ -28,12 +28,17 @@ import (
 // Period is a calendar period. A week begins on Monday.
 type Period string
 
-// Periods has the greatest length of each period.
+// Ever is the period of a named grant's limit that never starts again.
+const Ever Period = "ever"
+
+// Periods has the greatest length of each calendar period.
 var Periods = map[Period]time.Duration{"hour": 2 * time.Hour, "day": 25 * time.Hour, "week": 169 * time.Hour, "month": 745 * time.Hour}
 
 // name tells the periods of one kind apart.
 func (p Period) name(at time.Time) string {
 	switch p {
+	case Ever:
+		return string(Ever)
 	case "hour":
 		return at.Format("2006-01-02T15Z07")
 	case "day":
@@ -98,7 +103,7 @@ func (l Limits) apply(
 	if err != nil {
 		return nil, err
 	}
-	for _, period := range []Period{"hour", "day", "week", "month"} {
+	for _, period := range []Period{"hour", "day", "week", "month", Ever} {
 		c := claim{Payment: journal.KeyOf(p.Terms), Amount: amount}
 		c.Limits = slices.DeleteFunc(l.of(payer), func(limit Limit) bool { return limit.Period != period })
 		if !slices.ContainsFunc(l.List, func(limit Limit) bool { return limit.Period == period && limit.covers(amount) }) {
@@ -116,11 +121,25 @@ func (l Limits) apply(
 	return nil, nil
 }
 
+// DropAborted takes the ABORTED payments out of what an account has ever used. A later claim could not, once they have left the engine.
+func (l Limits) DropAborted(ctx context.Context, p *payment.Payment, account string) error {
+	ch := l.chainOf(p, account, Ever)
+	for {
+		n, t, err := headOf(ctx, ch, ch.heads.get(ch.key), fold)
+		if err != nil {
+			return err
+		}
+		if freed, err := ch.recordOutcomes(ctx, n, t); !freed || err != nil { // A seal may have come before that entry.
+			return err
+		}
+	}
+}
+
 // chainOf returns the register of the period in which a payment was accepted.
 func (l Limits) chainOf(p *payment.Payment, account string, period Period) chain {
 	name := fmt.Sprintf("%s %x", period.name(time.UnixMilli(payment.DueAt(p)).In(l.Zone)), sha256.Sum256([]byte(account)))
 	key := sdk.OnceKey{Tenant: p.Terms.Owner(), API: "payer.limits", Key: name}
-	return chain{engine: l.Engine, key: key, heads: l.Heads, outcome: l.outcome}
+	return chain{engine: l.Engine, key: key, heads: l.Heads, outcome: l.outcome, isPinned: period == Ever}
 }
 
 // outcome returns the final state of a payment, or nothing if that may still change.

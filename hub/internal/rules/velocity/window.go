@@ -26,7 +26,7 @@ type count struct {
 	News []news `json:"news,omitempty"`
 }
 
-// member is a payment whose state may change, or whose flow may count it again.
+// member is a payment whose state may change, or whose flow or hooks may count it again.
 type member struct {
 	Payment     sdk.OnceKey  `json:"payment"`
 	Amount      money.Amount `json:"amount"`

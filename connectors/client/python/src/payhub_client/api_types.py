@@ -359,6 +359,21 @@ class ProcessRequest(Message):
     """The variables of the new instance."""
 
 
+class ProductStart(Message):
+    name: str
+    """The name that the product has given to the start."""
+    grant: str | None = None
+    """The named grant that it has used."""
+    payment: str | None = None
+    """The id of the started payment. Absent if the start was rejected, and ordered none."""
+    amount: Decimal | None = None
+    """A decimal number, such as `10.50`."""
+    currency: str | None = None
+    """A code of ISO 4217."""
+    code: str | None = None
+    """Why the start has failed, such as `LIMIT_EXCEEDED`. Absent unless it has."""
+
+
 class Quote(Message):
     version: int
     """Changes with the quote. Pass it as `quoteVersion` to confirm only this quote."""
@@ -511,6 +526,25 @@ class NextAction(Message):
     """When the payment is aborted if it is not confirmed."""
 
 
+class Product(Message):
+    name: str
+    """The id of the process or the decision, such as `cashback`."""
+    hook: str | None = None
+    """The hook that it is bound to: `screening`, `fees` or `committed`. Absent for a flow."""
+    side: str | None = None
+    """The side of that hook: `payer` or `payee`."""
+    rejected: bool | None = None
+    """It has rejected the payment. A key that is limited to accounts does not learn this."""
+    fee: Fee | None = None
+    started: list[ProductStart] | None = None
+    """The payments that it has tried to start."""
+
+
+class RetryRequest(Message):
+    rows: list[RetryRow] | None = None
+    """The default is every row that has certainly not been paid, and was not retried before."""
+
+
 class Payment(Message):
     id: str
     """The hub's id for the payment."""
@@ -547,7 +581,9 @@ class Payment(Message):
     grant: str | None = None
     """The tenant's named grant under which a flow has started this payment."""
     failed_starts: list[FailedStart] | None = None
-    """The payments that its flow has tried to start from this caller's credit or under its grants, and that have moved nothing."""
+    """The payments that its flow or hooks have tried to start from this caller's credit or under its grants, and that have moved nothing."""
+    products: list[Product] | None = None
+    """The hooks and flows of this caller's side that have rejected the payment, charged a fee or started further payments."""
     in_suspense: bool | None = None
     """Some of the payee's money is in a suspense account."""
     refunded: Money | None = None
@@ -565,11 +601,6 @@ class Payment(Message):
     """When the hub accepted the payment. It never changes."""
     completed_at: AwareDatetime | None = None
     """When the payment became final."""
-
-
-class RetryRequest(Message):
-    rows: list[RetryRow] | None = None
-    """The default is every row that has certainly not been paid, and was not retried before."""
 
 
 class Event(Message):

@@ -466,8 +466,10 @@ export interface components {
             mayRepeat?: boolean;
             /** @description The tenant's named grant under which a flow has started this payment. */
             grant?: string;
-            /** @description The payments that its flow has tried to start from this caller's credit or under its grants, and that have moved nothing. */
+            /** @description The payments that its flow or hooks have tried to start from this caller's credit or under its grants, and that have moved nothing. */
             failedStarts?: components["schemas"]["FailedStart"][];
+            /** @description The hooks and flows of this caller's side that have rejected the payment, charged a fee or started further payments. */
+            products?: components["schemas"]["Product"][];
             /** @description Some of the payee's money is in a suspense account. */
             inSuspense?: boolean;
             refunded?: components["schemas"]["Money"];
@@ -573,6 +575,36 @@ export interface components {
             variables?: {
                 [key: string]: unknown;
             };
+        };
+        Product: {
+            /** @description The id of the process or the decision, such as `cashback`. */
+            name: string;
+            /** @description The hook that it is bound to: `screening`, `fees` or `committed`. Absent for a flow. */
+            hook?: string;
+            /** @description The side of that hook: `payer` or `payee`. */
+            side?: string;
+            /** @description It has rejected the payment. A key that is limited to accounts does not learn this. */
+            rejected?: boolean;
+            fee?: components["schemas"]["Fee"];
+            /** @description The payments that it has tried to start. */
+            started?: components["schemas"]["ProductStart"][];
+        };
+        ProductStart: {
+            /** @description The name that the product has given to the start. */
+            name: string;
+            /** @description The named grant that it has used. */
+            grant?: string;
+            /** @description The id of the started payment. Absent if the start was rejected, and ordered none. */
+            payment?: string;
+            /**
+             * Format: decimal
+             * @description A decimal number, such as `10.50`.
+             */
+            amount?: string;
+            /** @description A code of ISO 4217. */
+            currency?: string;
+            /** @description Why the start has failed, such as `LIMIT_EXCEEDED`. Absent unless it has. */
+            code?: string;
         };
         Quote: {
             /** @description Changes with the quote. Pass it as `quoteVersion` to confirm only this quote. */
@@ -722,6 +754,8 @@ export type PaymentRequest = components['schemas']['PaymentRequest'];
 export type PaymentReturn = components['schemas']['PaymentReturn'];
 export type Problem = components['schemas']['Problem'];
 export type ProcessRequest = components['schemas']['ProcessRequest'];
+export type Product = components['schemas']['Product'];
+export type ProductStart = components['schemas']['ProductStart'];
 export type Quote = components['schemas']['Quote'];
 export type RefundRequest = components['schemas']['RefundRequest'];
 export type RetryRequest = components['schemas']['RetryRequest'];

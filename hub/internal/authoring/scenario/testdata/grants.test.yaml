@@ -22,6 +22,8 @@ tenants:
       - {name: pooled, process: granted, from: payer, to: payer.pooled, most: "1.00", limit: {period: day, amount: "8", currency: USD}}
       - {name: itself, process: granted, from: payer, to: payer.itself, most: "1.00", limit: {period: day, amount: "8", currency: USD}}
       - {name: overdraft, process: granted, from: payer.creditLine, to: payer, most: "200", limit: {period: day, amount: "500", currency: USD}}
+      - {name: small-overdraft, process: granted, from: payer.creditLine, to: payer, most: "5", limit: {period: day, amount: "8", currency: USD}}
+      - {name: discount, process: granted, from: {account: promotions}, to: payer, most: "5", limit: {period: day, amount: "500", currency: USD}}
       - {name: repayment, process: granted, from: payee, to: payee.creditLine, most: "200", limit: {period: day, amount: "500", currency: USD}}
       - {name: euros, process: granted, from: {account: promotions}, to: payer, most: "5", limit: {period: day, amount: "8", currency: EUR}}
       - {name: elsewhere, process: other, from: {account: promotions}, to: payer, most: "5", limit: {period: day, amount: "8", currency: USD}}
@@ -58,7 +60,7 @@ cases:
     steps: [refund: {}]
     expect: {balances: {ann: 99.20, ann-savings: 0.80}}
 
-  - name: a grant to the payer pays before the hold
+  - name: an overdraft pays before the hold
     payment: {amount: 130 USD}
     mocks: {plan: {complete: {before: [{name: a, grant: overdraft, amount: 30, wait: true}]}}}
     expect: {state: COMMITTED, balances: {ann: 0, ann-credit: 170, shop: 130}}
@@ -66,18 +68,32 @@ cases:
   - name: an ABORTED payment gives every start back
     payment: {amount: 130 USD}
     mocks:
-      plan: {complete: {before: [{name: a, grant: overdraft, amount: 20, wait: true}, {name: b, grant: cashback, amount: 5, wait: true}]}}
-    expect: {state: ABORTED, code: INSUFFICIENT_FUNDS, balances: {ann: 100, ann-credit: 200, promotions: 20}}
+      plan: {complete: {before: [{name: a, grant: overdraft, amount: 20, wait: true}, {name: b, grant: overdraft, amount: 5, wait: true}]}}
+    expect: {state: ABORTED, code: INSUFFICIENT_FUNDS, balances: {ann: 100, ann-credit: 200}}
 
   - name: and uses none of the limit
     payment: {amount: 130 USD}
-    mocks: {plan: {complete: {before: [{name: a, grant: cashback, amount: 5, wait: true}]}}}
+    mocks: {plan: {complete: {before: [{name: a, grant: small-overdraft, amount: 5, wait: true}]}}}
     steps:
       - pay: {}
       - pay: {amount: 105 USD}
-      - expect: {state: COMMITTED, balances: {ann: 0, promotions: 15}}
+      - expect: {state: COMMITTED, balances: {ann: 0, ann-credit: 195}}
       - pay: {amount: 5 USD}
-    expect: {balances: {ann: 0, promotions: 15}, visited: [LIMIT_EXCEEDED]}
+    expect: {balances: {ann: 0, ann-credit: 195}, visited: [LIMIT_EXCEEDED]}
+
+  - name: a fixed account pays nothing before the hold, so a burst cannot spend it on other payments
+    payment: {amount: 14 USD}
+    tenants: {greenbank: {accounts: {promotions: {balance: 1000 USD}}}}
+    mocks: {plan: {complete: {before: [{name: a, grant: discount, amount: 5, wait: true}]}}}
+    steps: [pay: {times: 9}]
+    expect: {started: [], visited: [NOT_ADMITTED], balances: {ann: 100, shop: 0, promotions: 1000}}
+
+  - name: a flow starts a payment on day 91
+    mocks: {plan: {complete: {after: [{name: a, grant: cashback, amount: 1}]}}, linger: {fault: timeout}}
+    steps:
+      - advance: 2184h
+      - respond: {linger: {complete: {}}}
+    expect: {started: [{name: a, state: COMMITTED}], balances: {ann: 51, promotions: 19}}
 
   - name: a start is given back also if it commits after its parent was cancelled
     mocks: {plan: {complete: {before: [{name: a, grant: overdraft, amount: 20, wait: true}]}}, started.a.payer.transfer: {fault: timeout}}
@@ -175,6 +191,11 @@ cases:
     tenants: {greenbank: {flows: {payment-transfer: calls-granted}}}
     mocks: {plan: {complete: {read: [{of: payer}]}}}
     expect: {incident: "only a payment's own flow"}
+
+  - name: and no tally
+    tenants: {greenbank: {flows: {payment-transfer: calls-granted}}}
+    mocks: {plan: {complete: {count: [{name: t, key: a, window: PT10M}]}}}
+    expect: {incident: "neither the payment's own flow nor one of its hooks"}
 
   - name: a balance has the attributes that the settings name
     mocks: {plan: {complete: {read: [{}, {of: payer.creditLine}]}}}

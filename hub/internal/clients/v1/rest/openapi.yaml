@@ -995,7 +995,11 @@ components:
         failedStarts:
           type: array
           items: {$ref: '#/components/schemas/FailedStart'}
-          description: The payments that its flow has tried to start from this caller's credit or under its grants, and that have moved nothing.
+          description: The payments that its flow or hooks have tried to start from this caller's credit or under its grants, and that have moved nothing.
+        products:
+          type: array
+          items: {$ref: '#/components/schemas/Product'}
+          description: The hooks and flows of this caller's side that have rejected the payment, charged a fee or started further payments.
         inSuspense: {type: boolean, description: Some of the payee's money is in a suspense account.}
         refunded: {$ref: '#/components/schemas/Money', description: The sum of the COMMITTED refunds.}
         returned: {$ref: '#/components/schemas/Money', description: The sum of the booked returns.}
@@ -1049,6 +1053,26 @@ components:
         name: {type: string, description: 'The name that the flow has given to the start, such as `sweep`.'}
         payment: {type: string, description: 'The id of the started payment. Absent if the start was rejected, and ordered none.'}
         failure: {$ref: '#/components/schemas/Failure'}
+    Product:
+      type: object
+      required: [name]
+      properties:
+        name: {type: string, description: 'The id of the process or the decision, such as `cashback`.'}
+        hook: {type: string, description: 'The hook that it is bound to: `screening`, `fees` or `committed`. Absent for a flow.'}
+        side: {type: string, description: 'The side of that hook: `payer` or `payee`.'}
+        rejected: {type: boolean, description: It has rejected the payment. A key that is limited to accounts does not learn this.}
+        fee: {$ref: '#/components/schemas/Fee', description: The fee that it has set.}
+        started: {type: array, items: {$ref: '#/components/schemas/ProductStart'}, description: The payments that it has tried to start.}
+    ProductStart:
+      type: object
+      required: [name]
+      properties:
+        name: {type: string, description: The name that the product has given to the start.}
+        grant: {type: string, description: The named grant that it has used.}
+        payment: {type: string, description: 'The id of the started payment. Absent if the start was rejected, and ordered none.'}
+        amount: {type: string, x-decimal: true, description: 'A decimal number, such as `10.50`.'}
+        currency: {type: string, description: A code of ISO 4217.}
+        code: {type: string, description: 'Why the start has failed, such as `LIMIT_EXCEEDED`. Absent unless it has.'}
     Fee:
       type: object
       required: [bearer, amount, currency]
