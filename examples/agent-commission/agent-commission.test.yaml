@@ -1,8 +1,8 @@
 settings: init
-flow: agent-commission
+allowNulls: []
 tenants:
   greenbank:
-    flows: {payment-transfer: agent-commission}
+    hooks: {payee: {committed: [{process: agent-commission}]}}
     accountAttributes: [agent]
     grants:
       - name: commission

@@ -1,9 +1,8 @@
 settings: init
-flow: cashback
+allowNulls: []
 tenants:
   greenbank:
-    flows: {payment-transfer: cashback}
-    accountAttributes: [partner]
+    hooks: {payer: {committed: [{process: cashback}]}}
     grants:
       - name: cashback
         process: cashback
@@ -13,7 +12,7 @@ tenants:
         limit: {period: month, amount: "5.00", currency: USD}
     accounts:
       promotions: {balance: 100 USD}
-      shop: {balance: 0 USD, attributes: {partner: "yes"}}
+      shop: {balance: 0 USD}
       kiosk: {balance: 0 USD}
 payment: {amount: 100 USD, payeeTenant: greenbank, payee: "ACCOUNT_ID:shop"}
 

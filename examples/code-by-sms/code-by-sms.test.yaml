@@ -1,11 +1,10 @@
 settings: init
-flow: code-by-sms
 tenants:
   greenbank:
-    flows: {payment-transfer: code-by-sms}
+    hooks: {payer: {screening: [{process: code-by-sms}]}}
 payment: {amount: 500.01 USD}
 mocks:
-  send: {response: {status: 200, body: {otp: "482913"}}}
+  send: {sent: "27710101999", response: {status: 200, body: {otp: "482913"}}}
 
 cases:
   - name: a small payment needs no code

@@ -1,7 +1,8 @@
 settings: init
 tenants:
   greenbank:
-    flows: {payment-transfer: overdraft, incoming-payment: overdraft-repayment}
+    flows: {payment-transfer: overdraft}
+    hooks: {payee: {committed: [{process: overdraft-repayment}]}}
     rails: [{id: acme, kind: http, url: "https://acme.example"}]
     accountAttributes: [creditLimit]
     grants:

@@ -1,8 +1,8 @@
 settings: init
-flow: round-up
+allowNulls: []
 tenants:
   greenbank:
-    flows: {payment-transfer: round-up}
+    hooks: {payer: {committed: [{process: round-up}]}}
     grants:
       - name: round-up
         process: round-up

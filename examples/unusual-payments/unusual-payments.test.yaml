@@ -1,8 +1,7 @@
 settings: init
-flow: unusual-payments
 tenants:
   greenbank:
-    flows: {payment-transfer: unusual-payments}
+    hooks: {payer: {screening: [{process: unusual-payments}]}}
     accounts:
       green-1: {balance: 2000 USD}
 payment: {amount: 10 USD}
@@ -38,3 +37,11 @@ cases:
       - expect: {state: ABORTED, code: REVIEW_EXPIRED}
       - pay: {}
     expect: {payments: [ABORTED, RECEIVED], balances: {green-1: 2000}}
+
+  - name: a refund is not reviewed
+    payment: {amount: 600 USD, payeeTenant: greenbank, payee: "ACCOUNT_ID:shop"}
+    tenants: {greenbank: {accounts: {shop: {balance: 0 USD}}}}
+    steps:
+      - respond: {review: {complete: {approved: true}}}
+      - refund: {}
+    expect: {payments: [COMMITTED, COMMITTED], visited: [exempt], balances: {green-1: 2000}}

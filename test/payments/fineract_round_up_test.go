@@ -20,8 +20,8 @@ import (
 )
 
 func TestTheRoundUpExampleRunsOnFineract(t *testing.T) {
-	const tenant = `flows: {payment-transfer: round-up}, grants: [{name: round-up, process: round-up, from: payer, to: payer.savings, ` +
-		`most: "1.00", limit: {period: day, amount: "20.00", currency: USD}}]`
+	const tenant = `hooks: {payer: {committed: {process: round-up}}}, grants: [{name: round-up, process: round-up, from: payer, ` +
+		`to: payer.savings, most: "1.00", limit: {period: day, amount: "20.00", currency: USD}}]`
 	check := func(t *testing.T, err error) {
 		t.Helper()
 		if err != nil {

@@ -33,8 +33,25 @@ func TestLintChecksTheNamesOfGrantsAgainstTheSettings(t *testing.T) {
 	}
 }
 
+func TestLintFindsAFixedAccountThatPaysBeforeTheHold(t *testing.T) {
+	for from, warns := range map[string]bool{"{account: promotions}": true, "payer.creditLine": false} {
+		settings := filepath.Join(t.TempDir(), "payhub.yaml")
+		text := "hub: {tenants: [{id: greenbank, grants: [{name: overdraft, process: overdraft, from: " + from + ", to: payer}]}]}"
+		if err := os.WriteFile(settings, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		files, err := develop.LintFiles(t.Context(), []string{"../../../examples/overdraft"}, "")
+		if err == nil {
+			err = develop.CheckSettings(files, settings)
+		}
+		if got := strings.Join(lint.Warnings(files), "\n"); err != nil || strings.Contains(got, "until the payment is COMMITTED") != warns {
+			t.Errorf("from %s: got %q and %v", from, got, err)
+		}
+	}
+}
+
 func TestTheExamplesWithGrantsAndFactsHaveNoWarning(t *testing.T) {
-	for _, example := range []string{"agent-commission", "cashback", "overdraft", "unusual-payments"} {
+	for _, example := range []string{"agent-commission", "cashback", "code-by-sms", "overdraft", "unusual-payments"} {
 		files, err := develop.LintFiles(t.Context(), []string{"../../../examples/" + example}, "")
 		if warnings := lint.Warnings(files); err != nil || len(warnings) > 0 {
 			t.Errorf("%s: %q, %v", example, warnings, err)

@@ -45,6 +45,7 @@ func runFiles(t testing.TB, sources ...string) *scenario.Report {
 	for _, name := range []string{"legs.bpmn", "granted.bpmn"} {
 		models = append(models, sdk.Resource{Name: name, Content: read(t, "testdata/"+name)})
 	}
+	models = append(models, productModels()...)
 	var folder flowtest.Folder
 	for _, source := range sources {
 		if err := folder.Add("testdata/a.test.yaml", []byte(source)); err != nil {

@@ -84,7 +84,7 @@ func (t TakeBacks) checkKept(ctx context.Context, parent *lineage.Lineage) error
 		return nil
 	}
 	for _, start := range parent.Payment.Flow.Granted {
-		switch book, err := t.find(ctx, parent.Payment.Terms.Owner(), start); {
+		switch book, err := t.find(ctx, start.TenantIn(parent.Payment), start); {
 		case err != nil:
 			return err
 		case book == nil && parent.DueBack(start) > 0:
