@@ -21,7 +21,8 @@ type Envelope struct {
 	Accounts  []string
 	CreatedBy string
 	Entrance  contract.Entrance
-	// Key is the caller's idempotency key, and Content is the request in the entrance's canonical form.
+	// Key is the caller's idempotency key, and Content is the request in the entrance's canonical form. An order's amount
+	// is at /amount or /amount/amount of that JSON.
 	Key     string
 	Content []byte
 	// CallbackURL is called when the payment ends. It may be empty.

@@ -73,7 +73,11 @@ func (s *Service) SubmitRefund(ctx context.Context, o RefundOrder) (Accepted, er
 		_, err = s.Engine.Lookup(ctx, key) // only a known key can be probed
 	}
 	if id != "" && err == nil {
-		_, _, err = s.Engine.CreateOnce(ctx, probe(key, o.Hash(o.Of, o.Key)))
+		var hashes [][]byte
+		for _, o.Content = range o.equivalents(*cmp.Or(o.Amount, &contract.Amount{})) {
+			hashes = append(hashes, o.Hash(o.Of, o.Key))
+		}
+		err = s.matchAny(ctx, key, hashes)
 	}
 	if isNoRepeat(err) || id == "" && err == nil {
 		return Accepted{}, rejection

@@ -77,8 +77,20 @@ func (s *Service) findRepeat(ctx context.Context, o Order, key sdk.OnceKey) erro
 		institutions = append(institutions, "")
 	}
 	slices.Sort(institutions)
-	for _, institution := range slices.Compact(institutions) {
-		if _, _, err = s.Engine.CreateOnce(ctx, probe(key, o.hash(institution))); !errors.Is(err, sdk.ErrKeyReused) {
+	institutions = slices.Compact(institutions)
+	var hashes [][]byte
+	for _, o.Content = range o.equivalents(o.Amount) {
+		for _, institution := range institutions {
+			hashes = append(hashes, o.hash(institution))
+		}
+	}
+	return s.matchAny(ctx, key, hashes)
+}
+
+// matchAny returns nil if a known key has one of some hashes, and otherwise sdk.ErrKeyReused.
+func (s *Service) matchAny(ctx context.Context, key sdk.OnceKey, hashes [][]byte) (err error) {
+	for _, hash := range hashes {
+		if _, _, err = s.Engine.CreateOnce(ctx, probe(key, hash)); !errors.Is(err, sdk.ErrKeyReused) {
 			break
 		}
 	}

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/payhub/payhub/connectors/sdk"
@@ -50,6 +52,10 @@ func (s *Service) repeats(ctx context.Context, r Request, first contract.BatchOr
 	if headers(first) != headers(r.Order) || first.ExecuteAt != r.Order.ExecuteAt {
 		return false, nil
 	}
+	if first.Checksum != r.Order.Checksum && r.File.format == formatOrders && first.Checksum != "" {
+		respelt, err := s.withAmountsOf(ctx, r, first.AsSubmitted())
+		return first.Checksum == respelt.checksum(), err
+	}
 	if first.Checksum != "" {
 		return first.Checksum == r.Order.Checksum, nil
 	}
@@ -67,6 +73,29 @@ func (s *Service) repeats(ctx context.Context, r Request, first contract.BatchOr
 	}
 	r.File.read(rows)
 	return rows.err() == nil && rows.rows.Hash() == first.File, nil
+}
+
+// withAmountsOf returns the payments of a request to /v1 with each amount written as in an earlier batch, if it has the same value there.
+func (s *Service) withAmountsOf(ctx context.Context, r Request, first contract.BatchOrder) (File, error) {
+	file, amounts := r.File, map[string]string{}
+	if first.Payments != len(file.orders) {
+		return file, nil
+	}
+	for part := 0; part*contract.BatchPart < first.Payments; part++ {
+		stored, err := batch.Part(ctx, s.deps.Engine, r.Tenant.ID, first, part)
+		if err != nil {
+			return file, err
+		}
+		for i, row := range stored {
+			n := part*contract.BatchPart + i
+			given := contract.Amount{Value: file.orders[n].Amount, Currency: file.orders[n].Currency}
+			if slices.Contains(intake.Spellings(given), row.Amount.Value) {
+				amounts[fmt.Sprintf("/payments/%d/amount", n)] = row.Amount.Value
+			}
+		}
+	}
+	file.content = intake.ReplaceAmounts(file.content, amounts)
+	return file, nil
 }
 
 // storedRows are the rows of a batch by their request ids.
