@@ -55,6 +55,16 @@ func (c *Client) Party(ctx context.Context, partyType string, partyID string, qu
 	return call[Party](ctx, c, request{method: "GET", path: pathOf("parties", partyType, partyID), query: merge(query)})
 }
 
+// CreateRegistration calls this route. Register or remove parties: POST /v1/registrations.
+func (c *Client) CreateRegistration(ctx context.Context, idempotencyKey string, body RegistrationRequest) (Registration, error) {
+	return call[Registration](ctx, c, request{method: "POST", path: pathOf("registrations"), idempotencyKey: idempotencyKey, body: body})
+}
+
+// Registration calls this route. Read a registration: GET /v1/registrations/{id}.
+func (c *Client) Registration(ctx context.Context, registrationID string) (Registration, error) {
+	return call[Registration](ctx, c, request{method: "GET", path: pathOf("registrations", registrationID)})
+}
+
 // Balance calls this route. Read a balance: GET /v1/accounts/{type}/{id}/balance. The query may have subId.
 func (c *Client) Balance(ctx context.Context, partyType string, partyID string, query ...url.Values) (Balance, error) {
 	return call[Balance](ctx, c, request{method: "GET", path: pathOf("accounts", partyType, partyID, "balance"), query: merge(query)})

@@ -249,6 +249,9 @@ type ConfirmRequest struct {
 
 	// QuoteVersion The quote that the payer saw. Any other is a 409.
 	QuoteVersion *int `json:"quoteVersion,omitempty"`
+
+	// Resend For a request to pay over Mojaloop, have the one-time password sent to the payer again.
+	Resend bool `json:"resend,omitempty,omitzero"`
 }
 
 // Delivery defines model for Delivery.
@@ -440,6 +443,9 @@ type NextAction struct {
 	Name  string `json:"name,omitempty,omitzero"`
 	Quote *Quote `json:"quote,omitempty"`
 
+	// RetriesLeft How many passwords the payer may still enter, if that is known.
+	RetriesLeft *int `json:"retriesLeft,omitempty"`
+
 	// Type `confirm`: confirm or cancel the payment. `redirect`: send the payer to `url`. `otp`: confirm with the payer's one-time password. Values: confirm, redirect, otp.
 	Type string `json:"type"`
 
@@ -474,6 +480,18 @@ type Party struct {
 
 	// Type The type of the identifier, such as MSISDN.
 	Type string `json:"type,omitempty,omitzero"`
+}
+
+// PartyAccount defines model for PartyAccount.
+type PartyAccount struct {
+	// Account The account that it leads to. Required, except for a removal.
+	Account string `json:"account,omitempty,omitzero"`
+
+	// ID The identifier, such as a phone number.
+	ID string `json:"id"`
+
+	// Type The type of the identifier. MSISDN is a phone number. Values: MSISDN, EMAIL, PERSONAL_ID, BUSINESS, DEVICE, ACCOUNT_ID, IBAN, ALIAS.
+	Type string `json:"type"`
 }
 
 // PartyRequest defines model for PartyRequest.
@@ -609,8 +627,14 @@ type PaymentRequest struct {
 	// Amount A decimal number above zero, with no more decimal places than its currency has.
 	Amount decimal.Decimal `json:"amount"`
 
+	// AmountType Over Mojaloop, `RECEIVE` gives the payee the whole amount, and the payer bears the fees of the payee's DFSP. Values: SEND, RECEIVE.
+	AmountType string `json:"amountType,omitempty,omitzero"`
+
 	// Attributes Values that a rail, a hook or an account system defines.
 	Attributes map[string]string `json:"attributes,omitempty,omitzero"`
+
+	// AuthenticationType The payer of a request to pay over Mojaloop consents with a one-time password at the payee's device. Values: OTP.
+	AuthenticationType string `json:"authenticationType,omitempty,omitzero"`
 
 	// Confirm Stop at the quote until the payment is confirmed. Not with `executeAt`.
 	Confirm bool `json:"confirm,omitempty,omitzero"`
@@ -633,6 +657,9 @@ type PaymentRequest struct {
 
 	// Metadata The caller's own values. They go to no rail or account system, and the other party does not see them.
 	Metadata map[string]string `json:"metadata,omitempty,omitzero"`
+
+	// PayerCurrency Over Mojaloop, the currency of the payer's account. If it is not `currency`, the payment stops at its quote.
+	PayerCurrency string `json:"payerCurrency,omitempty,omitzero"`
 
 	// Program A programme of the tenant's directory, for a transfer or a payout. Its account pays if there is no `from`.
 	Program string `json:"program,omitempty,omitzero"`
@@ -768,6 +795,41 @@ type RefundRequest struct {
 
 	// ReturnFees Also return the payment's fees.
 	ReturnFees bool `json:"returnFees,omitempty,omitzero"`
+}
+
+// RegisteredParty defines model for RegisteredParty.
+type RegisteredParty struct {
+	Failure *Failure `json:"failure,omitempty"`
+
+	// ID The identifier.
+	ID string `json:"id"`
+
+	// State All but RECEIVED are final. After UNKNOWN, repeat the request with a new key. Values: RECEIVED, DONE, REJECTED, UNKNOWN.
+	State string `json:"state"`
+
+	// Type The type of the identifier, such as MSISDN.
+	Type string `json:"type"`
+}
+
+// Registration defines model for Registration.
+type Registration struct {
+	// ID The hub's id for the registration.
+	ID string `json:"id"`
+
+	// Parties In the order of the request.
+	Parties []RegisteredParty `json:"parties"`
+
+	// State All but RECEIVED are final. After UNKNOWN, repeat the request with a new key. Values: RECEIVED, DONE, REJECTED, UNKNOWN.
+	State string `json:"state"`
+}
+
+// RegistrationRequest defines model for RegistrationRequest.
+type RegistrationRequest struct {
+	// Parties The identifiers of the tenant's customers.
+	Parties []PartyAccount `json:"parties"`
+
+	// Remove Remove one party from the scheme's directory.
+	Remove bool `json:"remove,omitempty,omitzero"`
 }
 
 // RetryRequest defines model for RetryRequest.

@@ -68,6 +68,10 @@ var HTTPRules = map[string]Rule{
 
 	"POST /v1/processes/{process}/instances": byTenant(Pay), // a grant's account is no key's own
 
+	// The scheme's directory is the whole tenant's.
+	"POST /v1/registrations":     byTenant(Pay),
+	"GET /v1/registrations/{id}": byTenant(Pay),
+
 	// Events and webhooks.
 	"GET /v1/events":                                   byAccount(Pay),
 	"POST /v1/webhooks":                                byAccount(Pay),

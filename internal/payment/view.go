@@ -19,6 +19,8 @@ type Inferred struct {
 	Providers map[string]string `json:"providers,omitempty"`
 	// Request is set for a request to pay or a refund that has no transfer.
 	Request RequestStage `json:"request,omitempty"`
+	// Prompt is set while the payer of a request to pay is to enter a one-time password at the payee's device.
+	Prompt *contract.PasswordQuestion `json:"-"`
 }
 
 // Line is a leg as callers, operators and the audit stream see it.

@@ -208,6 +208,7 @@ func (e *effects) schemes() {
 	e.expect("POST /channel/partyRegistration/bulk", `{"parties":[{`+party+account+"}]}", "party-bulk-registration .* is started")
 	e.expect("POST /channel/partyRegistration/removal", "{"+party+"}", "party-removal .* is started")
 	e.expect("POST /channel/partyRegistration/holder", "{"+party+"}", "party-holder .* is started")
+	e.expect("POST /v1/registrations", `{"parties":[{"type":"MSISDN","id":"`+greenPhone+`"}],"remove":true}`, "party-removal .* is started")
 	request := strings.Replace(transferBody, greenPhone+`"`, greenPhone+`","fspId":"greenbank"`, 1)
 	id := e.request("POST /channel/transactionRequest", request).field("transactionId")
 	e.expect("POST /channel/transactionRequest/{id}/authorization", `{"response":"RESEND"}`, "gets the authorization RESEND", id)

@@ -131,6 +131,8 @@ var v1Tour = []struct{ example, idOf, want string }{
 	{"checkPayment/payout", "", `"rail":"simrail"`},
 	{"startProcess/bonus", "", `"process":"bonus"`},
 	{"getParty", "", `"institution":"bluebank"`},
+	{"createRegistration/phone", "", `"id":"27710101999","state":"DONE"`},
+	{"getRegistration", "createRegistration/phone", `"state":"DONE"`},
 	{"createPayment/transfer", "", `"kind":"transfer","state":"COMMITTED"`},
 	{"createPayment/payout", "", `"kind":"payout","state":"COMMITTED"`},
 	{"createPayment/collection", "", `"kind":"collection","state":"COMMITTED"`},

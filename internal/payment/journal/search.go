@@ -12,9 +12,10 @@ type Scope int
 
 // The scopes, which can be combined.
 const (
-	ScopeOrdered  Scope = 1 << iota // the payments that a tenant's callers can order
-	ScopeReceived                   // the payments that can bring a tenant money
-	ScopeRequests                   // refunds and requests to pay
+	ScopeOrdered        Scope = 1 << iota // the payments that a tenant's callers can order
+	ScopeReceived                         // the payments that can bring a tenant money
+	ScopeRequests                         // refunds and requests to pay
+	ScopeSchemeRequests                   // the requests to pay that a Mojaloop scheme has brought
 )
 
 // namespaces lists where the engine may have a payment. Each miss costs a read, so the frequent ones come first.
@@ -32,6 +33,7 @@ var namespaces = []struct {
 	{api: APITransfer, scope: ScopeReceived, ofOthers: true},
 	{api: APIRequest, scope: ScopeRequests, ofOthers: true},
 	{api: APIRefund, scope: ScopeRequests, ofOthers: true},
+	{api: contract.APISchemeTransactionRequests, scope: ScopeSchemeRequests},
 	{api: APIGSMATransfer, scope: ScopeOrdered},
 	{api: APIGSMADeposit, scope: ScopeOrdered | ScopeReceived},
 	{api: APIGSMATransaction, scope: ScopeOrdered},

@@ -26,6 +26,8 @@ type NextAction struct {
 	Name  string `json:"name,omitempty"`
 	Quote *Quote `json:"quote,omitempty"`
 	URL   string `json:"url,omitempty"`
+	// RetriesLeft counts the passwords that the payer may still enter, if that is known.
+	RetriesLeft int `json:"retriesLeft,omitempty"`
 	// Message is the provider's text for the payer.
 	Message   string    `json:"message,omitempty"`
 	ExpiresAt time.Time `json:"expiresAt,omitzero"`
@@ -45,6 +47,10 @@ type Quote struct {
 func nextAction(p *payment.Payment) *NextAction {
 	if payment.AwaitsConfirmation(p) {
 		return &NextAction{Type: ActionConfirm, Quote: QuoteOf(p), ExpiresAt: timeOf(payment.ConfirmBy(p))}
+	}
+	if p.Inferred != nil && p.Inferred.Prompt != nil {
+		prompt := p.Inferred.Prompt
+		return &NextAction{Type: ActionOTP, RetriesLeft: prompt.RetriesLeft, Quote: &Quote{Total: prompt.Amount, PayeeAmount: p.Terms.Amount}}
 	}
 	if a := payment.NextAction(p); a.Type != "" {
 		return &NextAction{Type: ActionType(a.Type), URL: a.URL, Message: a.Message}

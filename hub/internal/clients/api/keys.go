@@ -3,6 +3,7 @@ package api
 import (
 	"slices"
 
+	"github.com/payhub/payhub/hub/internal/orders/registration"
 	"github.com/payhub/payhub/internal/payment/journal"
 )
 
@@ -15,7 +16,7 @@ const (
 	apiGSMATransfer     = journal.APIGSMATransfer
 	apiGSMADeposit      = journal.APIGSMADeposit
 	apiGSMATransaction  = journal.APIGSMATransaction
-	apiRegistration     = "partyRegistration"
+	apiRegistration     = registration.API
 	apiBulkRegistration = "partyRegistration.bulk"
 	apiRemoval          = "partyRegistration.removal"
 	apiHolder           = "partyRegistration.holder"

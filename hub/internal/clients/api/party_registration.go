@@ -2,11 +2,11 @@ package api
 
 import (
 	"net/http"
-	"strings"
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
+	"github.com/payhub/payhub/hub/internal/orders/registration"
 	"github.com/payhub/payhub/internal/auth"
 )
 
@@ -17,15 +17,6 @@ type RegistrationRequest struct {
 	IDValue   string `json:"idValue"`
 }
 
-// registration is what the flows about registrations begin with beside the variables of every request.
-type registration struct {
-	intake.Variables
-	AccountID string                  `json:"accountId,omitempty"`
-	IDType    string                  `json:"idType,omitempty"`
-	IDValue   string                  `json:"idValue,omitempty"`
-	Parties   []contract.NamedAccount `json:"parties,omitempty"`
-}
-
 // registerParty serves POST /channel/partyRegistration.
 func (a *API) registerParty(r *http.Request) reply {
 	return a.beginRegistration(r, apiRegistration, tenant.PurposePartyRegistration, &RegistrationRequest{})
@@ -34,8 +25,7 @@ func (a *API) registerParty(r *http.Request) reply {
 // aboutParties is the body of a request about who holds parties.
 type aboutParties interface {
 	validate(v *violations)
-	// begin puts what the flow is to know into its variables.
-	begin(s *registration)
+	parties() []contract.NamedAccount
 }
 
 // beginRegistration starts the flow that a tenant has for a purpose of registrations. The request is read into body.
@@ -54,34 +44,22 @@ func (a *API) beginRegistration(r *http.Request, api, purpose string, body about
 	if p := v.problem(); p != nil {
 		return refuse(p)
 	}
-	s := registration{Variables: in.envelope().Variables(transactionID(in.caller.ID, api, in.callerID), a.now())}
-	s.PayeeTenant = in.caller.ID
-	body.begin(&s)
-	response := a.startFlow(r, in, api, purpose, s)
-	if response.problem == nil { // the instance's variables have the parties, masked
-		auth.NoteEffect(r.Context(), "%s %s is started", purpose, s.TransactionID)
+	order := registration.Order{Envelope: in.envelope(), API: api, Purpose: purpose, Parties: body.parties()}
+	accepted, err := registration.Start(r.Context(), a.intake(), order)
+	if err == nil { // the instance's variables have the parties, masked
+		auth.NoteEffect(r.Context(), "%s %s is started", purpose, accepted.Key.Key)
 	}
-	return response
+	return outcome{channelNames, in.caller.ConflictStatus}.reply(r.Context(), accepted, err)
 }
 
-func (r *RegistrationRequest) begin(s *registration) {
-	s.about(r.IDType, r.IDValue)
-	s.AccountID = r.AccountID
+func (r *RegistrationRequest) parties() []contract.NamedAccount {
+	return []contract.NamedAccount{{AccountID: r.AccountID, Party: contract.Party{Type: r.IDType, ID: r.IDValue}}}
 }
 
-// about says which party it is about, in our words and in those of Payment Hub EE.
-func (s *registration) about(kind, id string) {
-	s.Payee = contract.Party{Type: kind, ID: id}
-	s.IDType, s.IDValue, s.PartyIDType, s.PartyID = kind, id, kind, id
+func (r *RegistrationRequest) validate(v *violations) {
+	v.addAll(registration.CheckAccounts(r.parties(), func(int) registration.Fields { return registrationFields("") }))
 }
 
-func (r *RegistrationRequest) validate(v *violations) { r.validateAt(v, "") }
-
-// validateAt checks a registration whose fields stand behind a prefix.
-func (r *RegistrationRequest) validateAt(v *violations, prefix string) {
-	if strings.TrimSpace(r.AccountID) == "" {
-		v.add(codeMissing, prefix+"accountId", "is missing")
-	}
-	text(v, prefix+"accountId", r.AccountID, 128)
-	validateIdentifier(v, prefix+"idType", r.IDType, prefix+"idValue", r.IDValue)
+func registrationFields(prefix intake.Field) registration.Fields {
+	return registration.Fields{Account: prefix + "accountId", Type: prefix + "idType", ID: prefix + "idValue"}
 }

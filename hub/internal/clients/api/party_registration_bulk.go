@@ -6,6 +6,8 @@ import (
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
+	"github.com/payhub/payhub/hub/internal/orders/intake"
+	"github.com/payhub/payhub/hub/internal/orders/registration"
 )
 
 // mostRegistrations bounds the parties of one request: their accounts are looked up one after the other.
@@ -30,20 +32,14 @@ func (r *BulkRegistrationRequest) validate(v *violations) {
 		v.add(codeFormat, "parties", "has %d parties: at most %d fit into one request", n, mostRegistrations)
 		return
 	}
-	known := map[[2]string]bool{}
-	for i, party := range r.Parties {
-		prefix := fmt.Sprintf("parties[%d].", i)
-		party.validateAt(v, prefix)
-		if key := [2]string{party.IDType, party.IDValue}; known[key] {
-			v.add(codeFormat, prefix+"idValue", "occurs twice")
-		} else {
-			known[key] = true
-		}
-	}
+	v.addAll(registration.CheckAccounts(r.parties(), func(i int) registration.Fields {
+		return registrationFields(intake.Field(fmt.Sprintf("parties[%d].", i)))
+	}))
 }
 
-func (r *BulkRegistrationRequest) begin(s *registration) {
+func (r *BulkRegistrationRequest) parties() (all []contract.NamedAccount) {
 	for _, party := range r.Parties {
-		s.Parties = append(s.Parties, contract.NamedAccount{AccountID: party.AccountID, Party: contract.Party{Type: party.IDType, ID: party.IDValue}})
+		all = append(all, party.parties()...)
 	}
+	return all
 }

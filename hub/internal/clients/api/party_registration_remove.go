@@ -3,6 +3,7 @@ package api
 import (
 	"net/http"
 
+	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 )
 
@@ -21,4 +22,6 @@ func (r *PartyRequest) validate(v *violations) {
 	validateIdentifier(v, "idType", r.IDType, "idValue", r.IDValue)
 }
 
-func (r *PartyRequest) begin(s *registration) { s.about(r.IDType, r.IDValue) }
+func (r *PartyRequest) parties() []contract.NamedAccount {
+	return []contract.NamedAccount{{Party: contract.Party{Type: r.IDType, ID: r.IDValue}}}
+}

@@ -1,20 +1,12 @@
 package api
 
 import (
-	"encoding/json"
 	"errors"
 	"net/http"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-)
-
-// The states of a registration, of its removal, and of the question who holds a party.
-const (
-	registrationReceived = "RECEIVED" // it is on its way
-	registrationDone     = "DONE"
-	registrationRejected = "REJECTED"
-	registrationUnknown  = "UNKNOWN" // nobody said what became of it: ask for it again with another X-CorrelationID, which changes nothing that is done
+	"github.com/payhub/payhub/hub/internal/orders/registration"
 )
 
 // Registration is the answer of GET /channel/partyRegistration/{transactionId}.
@@ -64,46 +56,23 @@ func (a *API) showRegistration(r *http.Request) (shown reply) {
 
 // registrationOf reads what became of a registration.
 func registrationOf(id, api string, view sdk.InstanceView) (Registration, error) {
-	var v struct {
-		Registration contract.SchemeResult      `json:"registration"`
-		Parties      []contract.NamedAccount    `json:"parties"`
-		Known        []contract.RegisteredParty `json:"registrations"`
+	status, err := registration.Read(view)
+	answer := Registration{TransactionID: id, State: string(status.State), Error: registrationError(status.Outcome)}
+	if api == apiHolder && status.State == registration.Done {
+		answer.FSPID = status.Holder
 	}
-	if err := json.Unmarshal(view.Variables, &v); err != nil {
-		return Registration{}, err
+	for _, o := range status.Parties {
+		answer.Parties = append(answer.Parties, RegisteredParty{o.Party.Type, o.Party.ID, string(o.State), registrationError(o)})
 	}
-	answer := Registration{TransactionID: id}
-	answer.State, answer.Error = registrationState(v.Registration.Result, view.Ended)
-	if api == apiHolder && answer.State == registrationDone {
-		answer.FSPID = v.Registration.FSP
-	}
-	known := map[contract.Party]contract.Result{}
-	for _, party := range v.Known {
-		known[party.Party] = party.Result
-	}
-	for _, named := range v.Parties {
-		result, found := known[named.Party]
-		if !found {
-			result = v.Registration.Result
-		}
-		party := RegisteredParty{IDType: named.Party.Type, IDValue: named.Party.ID}
-		party.State, party.Error = registrationState(result, found || view.Ended)
-		answer.Parties = append(answer.Parties, party)
-	}
-	return answer, nil
+	return answer, err
 }
 
-// registrationState puts a result into a word. What is not over may still change.
-func registrationState(r contract.Result, over bool) (string, *Reason) {
-	switch {
-	case !over:
-		return registrationReceived, nil
-	case r.Outcome == contract.Done:
-		return registrationDone, nil
-	case r.Outcome == contract.Rejected:
-		return registrationRejected, &Reason{Code: errorCode(contract.Status{State: contract.Aborted, Code: r.Code}), Description: r.Reason}
-	case r.Reason == "":
-		r.Reason = "the flow ended without a result"
+func registrationError(o registration.Outcome) *Reason {
+	switch o.State {
+	case registration.Rejected:
+		return &Reason{Code: errorCode(contract.Status{State: contract.Aborted, Code: o.Code}), Description: o.Reason}
+	case registration.Unknown:
+		return &Reason{Code: string(o.Code), Description: o.Reason}
 	}
-	return registrationUnknown, &Reason{Code: string(contract.InDoubt), Description: r.Reason}
+	return nil
 }

@@ -1,16 +1,14 @@
 package api
 
 import (
-	"context"
-	"encoding/json"
 	"errors"
 	"net/http"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/rules/consent"
 	"github.com/payhub/payhub/internal/auth"
 )
 
@@ -21,16 +19,7 @@ type AuthorizationRequest struct {
 	OTP      string `json:"otp"` // with ENTERED
 }
 
-// authenticationOTP is the authentication of a payer by a one-time password.
-const authenticationOTP = "OTP"
-
-// The answers of a payer who was asked for a one-time password, in the words of schemes.
-const passwordEntered = "ENTERED"
-
-var (
-	passwordResponses = []string{passwordEntered, "REJECTED", "RESEND"}
-	oneTimePassword   = regexp.MustCompile(`^[0-9]{3,10}$`)
-)
+var passwordResponses = []string{consent.Entered, consent.Rejected, consent.Resend}
 
 func (r AuthorizationRequest) validate(v *violations) {
 	switch {
@@ -38,11 +27,11 @@ func (r AuthorizationRequest) validate(v *violations) {
 		v.add(codeMissing, "response", "is missing: %s", strings.Join(passwordResponses, ", "))
 	case !slices.Contains(passwordResponses, r.Response):
 		v.add(codeFormat, "response", "must be one of %s", strings.Join(passwordResponses, ", "))
-	case r.Response != passwordEntered && r.OTP != "":
-		v.add(codeFormat, "otp", "is only there with the response %s", passwordEntered)
-	case r.Response == passwordEntered && r.OTP == "":
+	case r.Response != consent.Entered && r.OTP != "":
+		v.add(codeFormat, "otp", "is only there with the response %s", consent.Entered)
+	case r.Response == consent.Entered && r.OTP == "":
 		v.add(codeMissing, "otp", "is missing: it is the password that the payer entered")
-	case r.Response == passwordEntered && !oneTimePassword.MatchString(r.OTP):
+	case r.Response == consent.Entered && !consent.PasswordForm.MatchString(r.OTP):
 		v.add(codeFormat, "otp", "must be a one-time password of 3 to 10 digits")
 	}
 }
@@ -63,54 +52,25 @@ func (a *API) authorizeRequest(r *http.Request) reply {
 		return refuse(p)
 	}
 	id := r.PathValue("transactionId")
-	if _, err := a.engine.Lookup(r.Context(), sdk.OnceKey{Tenant: caller.ID, API: apiRequest, Key: id}); errors.Is(err, sdk.ErrNotFound) {
+	key := sdk.OnceKey{Tenant: caller.ID, API: apiRequest, Key: id}
+	if _, err := a.engine.Lookup(r.Context(), key); errors.Is(err, sdk.ErrNotFound) {
 		return refuse(notFound())
 	} else if err != nil {
 		return refuse(engineProblem(r.Context(), err, ""))
 	}
-	outcome, err := a.engine.PublishWithOutcome(r.Context(), sdk.Message{
-		Name: contract.MessagePasswordEntry, CorrelationKey: contract.SchemeKey(caller.ID, id),
-		Variables: contract.PasswordEntryMessage{Entry: contract.PasswordEntry{Response: request.Response, Password: request.OTP}},
-	})
-	switch {
+	entry := contract.PasswordEntry{Response: request.Response, Password: request.OTP}
+	switch err := consent.RespondToPrompt(r.Context(), a.engine, key, entry); {
+	case errors.Is(err, consent.ErrNoPrompt):
+		return refuse(problem(http.StatusConflict, codeNoTransfer, err.Error()).at("transactionId"))
 	case err != nil:
 		return refuse(engineProblem(r.Context(), err, ""))
-	case outcome.Outcome != sdk.Correlated:
-		return refuse(problem(http.StatusConflict, codeNoTransfer,
-			"the payer's institution is not requesting a one-time password now: the state of the request shows when it is").at("transactionId"))
 	}
 	auth.NoteEffect(r.Context(), "payment %s gets the authorization %s", id, request.Response)
-	return ok(Acted{Outcome: outcome.Outcome.String()})
+	return ok(Acted{Outcome: sdk.Correlated.String()})
 }
 
 // Authorization says that the payer's institution asks for a one-time password.
 type Authorization struct {
 	RetriesLeft int             `json:"retriesLeft"` // 1: it is the last try
 	Amount      contract.Amount `json:"amount"`      // what leaves the payer's account
-}
-
-// passwordWanted is the question for a password that a request to pay waits with; nil when nobody asks.
-func (a *API) passwordWanted(ctx context.Context, tenantID, id string, request sdk.InstanceView) (*Authorization, error) {
-	var asked struct {
-		Type string `json:"authenticationType"`
-	}
-	if json.Unmarshal(request.Variables, &asked) != nil || asked.Type != authenticationOTP || request.Ended {
-		return nil, nil
-	}
-	var last *Authorization
-	for n := 0; ; n++ {
-		view, err := a.engine.Lookup(ctx, sdk.OnceKey{Tenant: tenantID, API: contract.APISchemeAuthorizations, Key: contract.AuthorizationKey(id, n)})
-		if errors.Is(err, sdk.ErrNotFound) {
-			return last, nil
-		}
-		if err != nil {
-			return nil, err
-		}
-		var question struct {
-			Body contract.PasswordQuestion `json:"body"`
-		}
-		if last = nil; !view.Ended && !contract.PasswordEntered(view.Variables) && json.Unmarshal(view.Variables, &question) == nil {
-			last = &Authorization{RetriesLeft: question.Body.RetriesLeft, Amount: question.Body.Amount}
-		}
-	}
 }

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
 )
 
@@ -97,9 +96,6 @@ func (r TransferRequest) validate(v *violations) {
 	}
 	r.GeoCode.validate(v)
 	r.ExtensionList.validate(v)
-	if _, err := money.ParseCurrency(r.PayerCurrency); r.PayerCurrency != "" && err != nil {
-		v.add(codeFormat, "payerCurrency", "is not a currency of ISO 4217 (three capital letters)")
-	}
 	validateCustomData(r.CustomData, v)
 	if a, b := r.Payer.PartyIDInfo, r.Payee.PartyIDInfo; len(*v) == 0 && a == b {
 		v.add(codeSameParties, "payee", "is the payer")

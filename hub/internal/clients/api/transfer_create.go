@@ -24,9 +24,6 @@ func (a *API) createTransfer(r *http.Request) reply {
 	}
 	in.directory = a.orders.Directories[in.caller.ID]
 	request, order, own := readTransfer(&in)
-	if request.AuthenticationType != "" {
-		in.mistakes.add(codeFormat, "authenticationType", "must be empty: one-time passwords are for requests to pay")
-	}
 	order.Kind, order.API, order.Via = payment.KindTransfer, apiTransfer, one(r, &in.mistakes, headerPayee)
 	return warnOfUnread(a.submit(r, in, order, channelNames), in.body, own, request, instructionFields{})
 }

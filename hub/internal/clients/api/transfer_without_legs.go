@@ -6,6 +6,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
+	"github.com/payhub/payhub/hub/internal/rules/consent"
 	"github.com/payhub/payhub/internal/payment/journal"
 	"github.com/payhub/payhub/internal/phee/current"
 	"github.com/payhub/payhub/internal/phee/observer"
@@ -16,8 +17,12 @@ func (a *API) describeWithoutLegs(ctx context.Context, key sdk.OnceKey, s intake
 	t.Exchange = exchangeOf(s.View.Variables)
 	t.TransferDetails = detailsOf(journal.Translate(s.WithoutLegs, s.Status))
 	t.Refunds, err = observedRefunds(ctx, a.engine, s.WithoutLegs.Refunds)
-	if err == nil && key.API == apiRequest {
-		t.Authorization, err = a.passwordWanted(ctx, key.Tenant, key.Key, s.View)
+	if err != nil || key.API != apiRequest {
+		return err
+	}
+	prompt, err := consent.OpenPrompt(ctx, a.engine, key, s.View)
+	if prompt != nil {
+		t.Authorization = &Authorization{RetriesLeft: prompt.RetriesLeft, Amount: prompt.Amount}
 	}
 	return err
 }

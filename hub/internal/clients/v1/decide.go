@@ -26,6 +26,7 @@ const payerLookupWait = 2 * time.Second
 type confirmRequest struct {
 	QuoteVersion *float64 `json:"quoteVersion"` // JSON Schema takes 2.0 for an integer
 	OTP          string   `json:"otp"`
+	Resend       bool     `json:"resend"`
 	ActionID     string   `json:"actionId"`
 }
 
@@ -40,10 +41,14 @@ func (h payments) confirm(r *rest.Request) (rest.Response, error) {
 	}
 	isRequest := p.Terms.Kind == payment.KindRequest
 	switch next := public.Of(p.Payment, r.Viewer).NextAction; {
+	case body.Resend && (body.OTP != "" || body.ActionID != "" || !isSentRequest(p)):
+		err = rest.Invalid("resend", "is only for a request to pay over a Mojaloop scheme, and cannot go with otp or actionId")
 	case body.ActionID != "":
 		p, err = h.respond(r, p, body)
 	case next != nil && next.ID != "":
 		err = rest.Errorf(rest.InvalidState, "the flow asks %q: send the id of nextAction as actionId", next.Name)
+	case isSentRequest(p) && (body.OTP != "" || body.Resend || hasPrompt(p)):
+		p, err = h.enterPassword(r, p, body)
 	case isRequest && !r.Viewer.Pays(p.Payment):
 		err = rest.Errorf(rest.Forbidden, "only the payer's side can accept a request to pay")
 	case !isRequest && !r.Viewer.Ordered(p.Payment):
@@ -180,6 +185,9 @@ func (h payments) cancel(r *rest.Request) (rest.Response, error) {
 // stop cancels a payment. The journal decides a race with the executor, so a success means that the payee is not paid.
 // operator is empty if the viewer itself cancels.
 func (h payments) stop(ctx context.Context, viewer public.Viewer, p found, operator string) (_ found, err error) {
+	if hasPrompt(p) {
+		return h.declinePrompt(ctx, p)
+	}
 	if p, err = h.consent(ctx, viewer, p, false, operator); err != nil {
 		return p, err
 	}

@@ -60,6 +60,9 @@ func (f finder) byID(ctx context.Context, viewer public.Viewer, id string) (foun
 // inEngine returns the first payment with an id that a viewer may see.
 func (f finder) inEngine(ctx context.Context, viewer public.Viewer, id string) (found, error) {
 	query := journal.Search{Tenant: viewer.Tenant, ID: id, Scope: journal.ScopeOrdered | journal.ScopeReceived | journal.ScopeRequests}
+	if f.isOnMojaloop(viewer.Tenant) {
+		query.Scope |= journal.ScopeSchemeRequests
+	}
 	query.Others = func(api string) ([]string, error) {
 		others := slices.DeleteFunc(f.Tenants.IDs(), func(tenant string) bool { return tenant == viewer.Tenant })
 		return f.Engine.KeyOwners(ctx, others, api, id)
@@ -85,7 +88,7 @@ func (f finder) byKey(ctx context.Context, key sdk.OnceKey) (found, error) {
 }
 
 func (f finder) read(ctx context.Context, key sdk.OnceKey, view sdk.InstanceView) (found, error) {
-	if key.API == journal.APIRequest || key.API == journal.APIRefund {
+	if key.API == journal.APIRequest || key.API == journal.APIRefund || key.API == contract.APISchemeTransactionRequests {
 		return f.readRequest(ctx, key, view)
 	}
 	p, err := journal.Load(ctx, f.Engine, key.Tenant, key.Key, view)
@@ -99,12 +102,17 @@ func (f finder) read(ctx context.Context, key sdk.OnceKey, view sdk.InstanceView
 }
 
 // readRequest returns the transfer of a request to pay or a refund, and the request itself while it has none.
-func (f finder) readRequest(ctx context.Context, key sdk.OnceKey, view sdk.InstanceView) (found, error) {
-	request := journal.ReadRequest(view)
-	if owner, _ := f.Tenants.Get(key.Tenant); key.API == journal.APIRequest && owner.Scheme != tenant.SchemeLocal {
-		seen, err := f.Orders.Look(ctx, key)
-		request.Terms.PayerRail = owner.Scheme
-		return found{request.WithStatus(seen.Status), key, view}, err
+func (f finder) readRequest(ctx context.Context, key sdk.OnceKey, view sdk.InstanceView) (_ found, err error) {
+	var request *journal.Request
+	switch owner, _ := f.Tenants.Get(key.Tenant); {
+	case key.API == journal.APIRequest && owner.Scheme != tenant.SchemeLocal:
+		return f.readSentRequest(ctx, key, view, owner.Scheme)
+	case key.API == contract.APISchemeTransactionRequests:
+		if request, err = receivedRequest(key, view); err != nil {
+			return found{}, err
+		}
+	default:
+		request = journal.ReadRequest(view)
 	}
 	// The transfer may have started without the request's knowing, for example just before an operator cancelled the request.
 	payer := request.Terms.Tenant
@@ -184,6 +192,8 @@ func (f finder) current(ctx context.Context, row ops.Transfer) (found, error) {
 		key = journal.KeyOf(row.Payment.Terms)
 	case row.Request && row.Details.Original != "":
 		key.API = journal.APIRefund
+	case row.Request && row.PayeeTenant != row.Tenant && f.isOnMojaloop(row.Tenant):
+		key.API = contract.APISchemeTransactionRequests
 	case row.Request:
 		key.Tenant, key.API = row.PayeeTenant, journal.APIRequest
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk/trace"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/clients/v1/rest"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/internal/rules/directory"
 	"github.com/payhub/payhub/hub/internal/rules/hooks"
@@ -30,6 +31,10 @@ type PaymentRequest struct {
 	// Kind is empty, or a collection.
 	Kind payment.InstructionKind `json:"kind,omitempty"`
 	Programme
+	// These are for a Mojaloop scheme.
+	PayerCurrency      string `json:"payerCurrency,omitempty"`
+	AmountType         string `json:"amountType,omitempty"`
+	AuthenticationType string `json:"authenticationType,omitempty"`
 }
 
 // RefundRequest is the body of POST /v1/payments/{id}/refunds.
@@ -93,9 +98,10 @@ func (p PaymentRequest) order(e intake.Envelope, d directory.Directory) intake.O
 	o := intake.Order{
 		Envelope: e, Kind: payment.KindTransfer, API: journal.APITransfer, SharedKey: true,
 		Payer: p.From.Identifier(), Payee: p.To.Identifier(), Amount: contract.Amount{Value: p.Amount, Currency: p.Currency},
-		Confirm: p.Confirm, Instruction: p.Instruction(),
+		Confirm: p.Confirm, Instruction: p.Instruction(), PayerCurrency: p.PayerCurrency, Authentication: p.AuthenticationType,
 	}
 	o.Details = intake.DetailsOf(o.Instruction)
+	o.Details.AmountType = p.AmountType
 	switch from := p.From.Institution; {
 	case e.Tenant.HasRail(from):
 		o.Kind, o.Via = payment.KindCollection, from
@@ -104,6 +110,9 @@ func (p PaymentRequest) order(e intake.Envelope, d directory.Directory) intake.O
 		o.RoutedRail, o.Rejection = routedRail(o)
 	case from != "" && from != e.Tenant.ID:
 		o.Kind, o.API = payment.KindRequest, journal.APIRequest
+	}
+	if p.AmountType != "" && (o.Kind != payment.KindTransfer || e.Tenant.Scheme != tenant.SchemeMojaloop) {
+		o.Rejection = rest.Invalid("amountType", "is only for a payout over a Mojaloop scheme")
 	}
 	if p.ExpiresAt.UTC().Year() > 9999 {
 		o.Rejection = rest.Invalid("expiresAt", "must be before the year 10000")

@@ -60,6 +60,8 @@ func (a *API) Routes() []rest.Route {
 		{Pattern: "POST /v1/payments/{id}/refunds", Handle: payments.refund},
 		{Pattern: "POST /v1/processes/{process}/instances", Handle: a.startProcess},
 		{Pattern: "GET /v1/parties/{type}/{id}", Handle: parties.get, Query: []string{"subId", "institution", "currency", "bankCode"}},
+		{Pattern: "POST /v1/registrations", Handle: registrations{a}.create},
+		{Pattern: "GET /v1/registrations/{id}", Handle: registrations{a}.get},
 		{Pattern: "GET /v1/accounts/{type}/{id}/balance", Handle: parties.balance, Query: []string{"subId"}},
 		{Pattern: "GET /v1/accounts/{type}/{id}/statement", Handle: payments.statement, Query: statementParameters},
 		{Pattern: "POST /v1/batches", Handle: batches.create, Timeout: batchTimeout, MaxBody: maxBatchBody},

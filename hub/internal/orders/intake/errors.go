@@ -33,6 +33,7 @@ const (
 	FieldAmount           Field = "amount"
 	FieldCurrency         Field = "currency"
 	FieldPayerCurrency    Field = "payerCurrency"
+	FieldAuthentication   Field = "authenticationType"
 	FieldDescription      Field = "description"
 	FieldConfirm          Field = "confirm"
 	FieldExecuteAt        Field = "executeAt"

@@ -3,6 +3,7 @@ package intake
 import (
 	"context"
 	"errors"
+	"fmt"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows"
@@ -24,6 +25,10 @@ func (s *Starter) startEither(ctx context.Context, r Request) (sdk.Instance, boo
 		if hasLegs(r.Once.ProcessID) || !errors.Is(err, sdk.ErrNoSteps) {
 			return instance, created, explainNoSteps(r.Once.ProcessID, err)
 		}
+	}
+	if r.Observed.PayerCurrency != "" && r.Terms.Entrance == contract.EntranceAPI { // Its callers see a quote only from legs.
+		reason := fmt.Sprintf("the flow %q has no money tasks, so it can convert currencies only through /channel", r.Once.ProcessID)
+		return s.repeat(ctx, r.Once, &UnsupportedError{Reason: reason})
 	}
 	// The original has no legs to reverse, so its refund runs the flow that is stored beside it.
 	if r.Terms.RefundOf != "" && r.Once.ProcessID == contract.PaymentPayout {

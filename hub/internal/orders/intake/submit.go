@@ -9,9 +9,11 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/orders/batch"
 	"github.com/payhub/payhub/hub/internal/records/await"
+	"github.com/payhub/payhub/hub/internal/rules/consent"
 	"github.com/payhub/payhub/internal/callback"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
@@ -86,7 +88,8 @@ func (o Order) admissible(now time.Time) error {
 	if o.Rejection != nil {
 		return o.Rejection
 	}
-	if err := slices.Concat(o.checkParties(), CheckMoney(FieldAmount, FieldCurrency, o.Amount), o.checkTimes(now)).Err(); err != nil {
+	violations := slices.Concat(o.checkParties(), o.checkScheme(), CheckMoney(FieldAmount, FieldCurrency, o.Amount), o.checkTimes(now))
+	if err := violations.Err(); err != nil {
 		return err
 	}
 	own, field := o.Payee, FieldPayee
@@ -120,8 +123,29 @@ func (o Order) checkParties() (v Violations) {
 	case pays && o.Via != "" && o.Payee.FSP != "" && o.Via != o.Payee.FSP:
 		v.Add(WrongPayeeInstitution, FieldVia, "and %s name different institutions", FieldPayeeInstitution)
 	}
-	if o.converts() && (!pays || o.Tenant.Scheme != tenant.SchemeMojaloop) {
+	return v
+}
+
+// checkScheme validates what only a Mojaloop scheme offers.
+func (o Order) checkScheme() (v Violations) {
+	overScheme := o.Tenant.Scheme == tenant.SchemeMojaloop
+	switch _, err := money.ParseCurrency(o.PayerCurrency); {
+	case !o.converts():
+	case err != nil:
+		v.Add(Malformed, FieldPayerCurrency, "is not a currency of ISO 4217 (three capital letters)")
+	case o.Kind != payment.KindTransfer || !overScheme:
 		v.Add(Malformed, FieldPayerCurrency, noConversion)
+	case o.Instruction.ExecuteAt != 0:
+		v.Add(Malformed, FieldPayerCurrency, "cannot go with %s, because the payer has to confirm the rate", FieldExecuteAt)
+	}
+	switch {
+	case o.Authentication == "":
+	case o.Kind != payment.KindRequest:
+		v.Add(Malformed, FieldAuthentication, "must be empty: one-time passwords are for requests to pay")
+	case o.Authentication != consent.ByPassword:
+		v.Add(Malformed, FieldAuthentication, "must be %s, or empty", consent.ByPassword)
+	case !overScheme:
+		v.Add(Malformed, FieldAuthentication, "must be empty: one-time passwords are requested over a Mojaloop scheme only")
 	}
 	return v
 }

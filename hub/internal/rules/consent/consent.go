@@ -1,5 +1,5 @@
 // Package consent records that a payer has accepted a request to pay. A flow can set its own variables on any path, such as a timeout,
-// but it cannot write this record.
+// but it cannot write this record. The package also carries the one-time password by which a payer consents at a payee's device.
 package consent
 
 import (

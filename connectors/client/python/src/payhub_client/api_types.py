@@ -148,6 +148,8 @@ class ConfirmRequest(Message):
     """The quote that the payer saw. Any other is a 409."""
     otp: str | None = None
     """The payer's one-time password."""
+    resend: bool | None = None
+    """For a request to pay over Mojaloop, have the one-time password sent to the payer again."""
     action_id: str | None = None
     """The `id` of the `nextAction`. Required if that has one."""
 
@@ -259,6 +261,15 @@ class Party(Message):
     """Values that a rail, a hook or an account system defines."""
 
 
+class PartyAccount(Message):
+    type: str
+    """The type of the identifier. MSISDN is a phone number. Values: MSISDN, EMAIL, PERSONAL_ID, BUSINESS, DEVICE, ACCOUNT_ID, IBAN, ALIAS."""
+    id: str
+    """The identifier, such as a phone number."""
+    account: str | None = None
+    """The account that it leads to. Required, except for a removal."""
+
+
 class PartyRequest(Message):
     type: str
     """The type of the identifier. MSISDN is a phone number. Values: MSISDN, EMAIL, PERSONAL_ID, BUSINESS, DEVICE, ACCOUNT_ID, IBAN, ALIAS."""
@@ -320,6 +331,12 @@ class PaymentRequest(Message):
     """When to start, at most 31 days ahead. A past time means now."""
     expires_at: AwareDatetime | None = None
     """When to give up a payment that has not been sent."""
+    payer_currency: str | None = None
+    """Over Mojaloop, the currency of the payer's account. If it is not `currency`, the payment stops at its quote."""
+    amount_type: str | None = None
+    """Over Mojaloop, `RECEIVE` gives the payee the whole amount, and the payer bears the fees of the payee's DFSP. Values: SEND, RECEIVE."""
+    authentication_type: str | None = None
+    """The payer of a request to pay over Mojaloop consents with a one-time password at the payee's device. Values: OTP."""
 
 
 class PaymentReturn(Message):
@@ -394,6 +411,32 @@ class RefundRequest(Message):
     """The caller's own reference for the refund."""
     metadata: dict[str, str] | None = None
     """The caller's own values. They go to no rail or account system, and the other party does not see them."""
+
+
+class RegisteredParty(Message):
+    type: str
+    """The type of the identifier, such as MSISDN."""
+    id: str
+    """The identifier."""
+    state: str
+    """All but RECEIVED are final. After UNKNOWN, repeat the request with a new key. Values: RECEIVED, DONE, REJECTED, UNKNOWN."""
+    failure: Failure | None = None
+
+
+class Registration(Message):
+    id: str
+    """The hub's id for the registration."""
+    state: str
+    """All but RECEIVED are final. After UNKNOWN, repeat the request with a new key. Values: RECEIVED, DONE, REJECTED, UNKNOWN."""
+    parties: list[RegisteredParty]
+    """In the order of the request."""
+
+
+class RegistrationRequest(Message):
+    parties: list[PartyAccount]
+    """The identifiers of the tenant's customers."""
+    remove: bool | None = None
+    """Remove one party from the scheme's directory."""
 
 
 class RetryRow(Message):
@@ -520,6 +563,8 @@ class NextAction(Message):
     quote: Quote | None = None
     url: str | None = None
     """The page to send the payer to."""
+    retries_left: int | None = None
+    """How many passwords the payer may still enter, if that is known."""
     message: str | None = None
     """The provider's text for the payer."""
     expires_at: AwareDatetime | None = None

@@ -46,6 +46,14 @@ class Routes(Transport):
         """Look up a name: GET /v1/parties/{type}/{id}. The query may have subId, institution, currency, bankCode."""
         return self._send(Call("GET", path_of("parties", party_type, party_id), query=query), message(api.Party))
 
+    def create_registration(self, idempotency_key: str, request: api.RegistrationRequest) -> api.Registration:
+        """Register or remove parties: POST /v1/registrations."""
+        return self._send(Call("POST", path_of("registrations"), key=idempotency_key, body=request.to_wire() if request else {}), message(api.Registration))
+
+    def registration(self, registration_id: str) -> api.Registration:
+        """Read a registration: GET /v1/registrations/{id}."""
+        return self._send(Call("GET", path_of("registrations", registration_id)), message(api.Registration))
+
     def balance(self, party_type: str, party_id: str, **query: str) -> api.Balance:
         """Read a balance: GET /v1/accounts/{type}/{id}/balance. The query may have subId."""
         return self._send(Call("GET", path_of("accounts", party_type, party_id, "balance"), query=query), message(api.Balance))
@@ -151,6 +159,14 @@ class AsyncRoutes(AsyncTransport):
     async def party(self, party_type: str, party_id: str, **query: str) -> api.Party:
         """Look up a name: GET /v1/parties/{type}/{id}. The query may have subId, institution, currency, bankCode."""
         return await self._send(Call("GET", path_of("parties", party_type, party_id), query=query), message(api.Party))
+
+    async def create_registration(self, idempotency_key: str, request: api.RegistrationRequest) -> api.Registration:
+        """Register or remove parties: POST /v1/registrations."""
+        return await self._send(Call("POST", path_of("registrations"), key=idempotency_key, body=request.to_wire() if request else {}), message(api.Registration))
+
+    async def registration(self, registration_id: str) -> api.Registration:
+        """Read a registration: GET /v1/registrations/{id}."""
+        return await self._send(Call("GET", path_of("registrations", registration_id)), message(api.Registration))
 
     async def balance(self, party_type: str, party_id: str, **query: str) -> api.Balance:
         """Read a balance: GET /v1/accounts/{type}/{id}/balance. The query may have subId."""

@@ -50,6 +50,16 @@ export class Routes extends Transport {
     return this.call({ method: "GET", path: pathOf("parties", partyType, partyId), query });
   }
 
+  /** Register or remove parties: POST /v1/registrations. */
+  async createRegistration(idempotencyKey: string, body: api.RegistrationRequest): Promise<api.Registration> {
+    return this.call({ method: "POST", path: pathOf("registrations"), idempotencyKey, body });
+  }
+
+  /** Read a registration: GET /v1/registrations/{id}. */
+  async registration(registrationId: string): Promise<api.Registration> {
+    return this.call({ method: "GET", path: pathOf("registrations", registrationId) });
+  }
+
   /** Read a balance: GET /v1/accounts/{type}/{id}/balance. The query may have subId. */
   async balance(partyType: string, partyId: string, query: Query = {}): Promise<api.Balance> {
     return this.call({ method: "GET", path: pathOf("accounts", partyType, partyId, "balance"), query });

@@ -208,6 +208,8 @@ export interface components {
             quoteVersion?: number;
             /** @description The payer's one-time password. */
             otp?: string;
+            /** @description For a request to pay over Mojaloop, have the one-time password sent to the payer again. */
+            resend?: boolean;
             /** @description The `id` of the `nextAction`. Required if that has one. */
             actionId?: string;
         };
@@ -357,6 +359,8 @@ export interface components {
             quote?: components["schemas"]["Quote"];
             /** @description The page to send the payer to. */
             url?: string;
+            /** @description How many passwords the payer may still enter, if that is known. */
+            retriesLeft?: number;
             /** @description The provider's text for the payer. */
             message?: string;
             /**
@@ -385,6 +389,14 @@ export interface components {
             attributes?: {
                 [key: string]: string;
             };
+        };
+        PartyAccount: {
+            /** @description The type of the identifier. MSISDN is a phone number. Values: MSISDN, EMAIL, PERSONAL_ID, BUSINESS, DEVICE, ACCOUNT_ID, IBAN, ALIAS. */
+            type: string;
+            /** @description The identifier, such as a phone number. */
+            id: string;
+            /** @description The account that it leads to. Required, except for a removal. */
+            account?: string;
         };
         PartyRequest: {
             /** @description The type of the identifier. MSISDN is a phone number. Values: MSISDN, EMAIL, PERSONAL_ID, BUSINESS, DEVICE, ACCOUNT_ID, IBAN, ALIAS. */
@@ -536,6 +548,12 @@ export interface components {
              * @description When to give up a payment that has not been sent.
              */
             expiresAt?: string;
+            /** @description Over Mojaloop, the currency of the payer's account. If it is not `currency`, the payment stops at its quote. */
+            payerCurrency?: string;
+            /** @description Over Mojaloop, `RECEIVE` gives the payee the whole amount, and the payer bears the fees of the payee's DFSP. Values: SEND, RECEIVE. */
+            amountType?: string;
+            /** @description The payer of a request to pay over Mojaloop consents with a one-time password at the payee's device. Values: OTP. */
+            authenticationType?: string;
         };
         PaymentReturn: {
             /** @description `reported`: not booked yet. `booked`: a payment has booked it. `matched`: it needs no booking. `open`: an operator must resolve it. Values: reported, booked, matched, open. */
@@ -630,6 +648,29 @@ export interface components {
             metadata?: {
                 [key: string]: string;
             };
+        };
+        RegisteredParty: {
+            /** @description The type of the identifier, such as MSISDN. */
+            type: string;
+            /** @description The identifier. */
+            id: string;
+            /** @description All but RECEIVED are final. After UNKNOWN, repeat the request with a new key. Values: RECEIVED, DONE, REJECTED, UNKNOWN. */
+            state: string;
+            failure?: components["schemas"]["Failure"];
+        };
+        Registration: {
+            /** @description The hub's id for the registration. */
+            id: string;
+            /** @description All but RECEIVED are final. After UNKNOWN, repeat the request with a new key. Values: RECEIVED, DONE, REJECTED, UNKNOWN. */
+            state: string;
+            /** @description In the order of the request. */
+            parties: components["schemas"]["RegisteredParty"][];
+        };
+        RegistrationRequest: {
+            /** @description The identifiers of the tenant's customers. */
+            parties: components["schemas"]["PartyAccount"][];
+            /** @description Remove one party from the scheme's directory. */
+            remove?: boolean;
         };
         RetryRequest: {
             /** @description The default is every row that has certainly not been paid, and was not retried before. */
@@ -747,6 +788,7 @@ export type Links = components['schemas']['Links'];
 export type Money = components['schemas']['Money'];
 export type NextAction = components['schemas']['NextAction'];
 export type Party = components['schemas']['Party'];
+export type PartyAccount = components['schemas']['PartyAccount'];
 export type PartyRequest = components['schemas']['PartyRequest'];
 export type PayeeCorrection = components['schemas']['PayeeCorrection'];
 export type Payment = components['schemas']['Payment'];
@@ -758,6 +800,9 @@ export type Product = components['schemas']['Product'];
 export type ProductStart = components['schemas']['ProductStart'];
 export type Quote = components['schemas']['Quote'];
 export type RefundRequest = components['schemas']['RefundRequest'];
+export type RegisteredParty = components['schemas']['RegisteredParty'];
+export type Registration = components['schemas']['Registration'];
+export type RegistrationRequest = components['schemas']['RegistrationRequest'];
 export type RetryRequest = components['schemas']['RetryRequest'];
 export type RetryRow = components['schemas']['RetryRow'];
 export type RotationRequest = components['schemas']['RotationRequest'];

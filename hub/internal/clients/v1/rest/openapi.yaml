@@ -298,6 +298,44 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/Party'}
         default: {$ref: '#/components/responses/Problem'}
+  /v1/registrations:
+    post:
+      operationId: createRegistration
+      tags: [parties]
+      summary: Register or remove parties
+      description: |
+        Verifies each identifier with the account system, and registers it with the tenant's Mojaloop scheme. Run one request at a time
+        for each party. A key that is limited to accounts gets 403.
+      parameters:
+        - $ref: '#/components/parameters/Tenant'
+        - $ref: '#/components/parameters/IdempotencyKey'
+        - $ref: '#/components/parameters/Prefer'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/RegistrationRequest'}
+            examples:
+              phone:
+                summary: A customer's phone number
+                value: {parties: [{type: MSISDN, id: '27710101999', account: green-1}]}
+      responses:
+        '201': {$ref: '#/components/responses/Registration'}
+        default: {$ref: '#/components/responses/Problem'}
+  /v1/registrations/{id}:
+    get:
+      operationId: getRegistration
+      tags: [parties]
+      summary: Read a registration
+      description: |
+        Returns the state of each party. With `Prefer`, the request waits for the end.
+      parameters:
+        - $ref: '#/components/parameters/Tenant'
+        - $ref: '#/components/parameters/RegistrationID'
+        - $ref: '#/components/parameters/Prefer'
+      responses:
+        '200': {$ref: '#/components/responses/Registration'}
+        default: {$ref: '#/components/responses/Problem'}
   /v1/accounts/{type}/{id}/balance:
     get:
       operationId: getBalance
@@ -721,6 +759,7 @@ components:
     PaymentID: {name: id, in: path, required: true, description: The `id` of a payment., schema: {type: string, minLength: 1}}
     BatchID: {name: id, in: path, required: true, description: The `id` of a batch., schema: {type: string, minLength: 1}}
     WebhookID: {name: id, in: path, required: true, description: The `id` of a webhook., schema: {type: string, minLength: 1}}
+    RegistrationID: {name: id, in: path, required: true, description: The `id` of a registration., schema: {type: string, minLength: 1}}
     PartyType:
       name: type
       in: path
@@ -764,6 +803,16 @@ components:
       content:
         application/json:
           schema: {$ref: '#/components/schemas/Batch'}
+    Registration:
+      description: The registration.
+      links:
+        getRegistration: {operationId: getRegistration, parameters: {id: '$response.body#/id'}}
+      headers:
+        X-Request-Id: {$ref: '#/components/headers/RequestID'}
+        Idempotent-Replayed: {$ref: '#/components/headers/Replayed'}
+      content:
+        application/json:
+          schema: {$ref: '#/components/schemas/Registration'}
     Problem:
       description: An error, as RFC 9457 defines it.
       headers:
@@ -893,6 +942,56 @@ components:
         confirm: {type: boolean, description: Stop at the quote until the payment is confirmed. Not with `executeAt`.}
         executeAt: {type: string, format: date-time, description: 'When to start, at most 31 days ahead. A past time means now.'}
         expiresAt: {type: string, format: date-time, description: When to give up a payment that has not been sent.}
+        payerCurrency:
+          $ref: '#/components/schemas/Currency'
+          description: Over Mojaloop, the currency of the payer's account. If it is not `currency`, the payment stops at its quote.
+        amountType:
+          type: string
+          enum: [SEND, RECEIVE]
+          description: Over Mojaloop, `RECEIVE` gives the payee the whole amount, and the payer bears the fees of the payee's DFSP.
+        authenticationType:
+          type: string
+          enum: [OTP]
+          description: The payer of a request to pay over Mojaloop consents with a one-time password at the payee's device.
+    RegistrationRequest:
+      type: object
+      additionalProperties: false
+      required: [parties]
+      properties:
+        parties:
+          type: array
+          minItems: 1
+          maxItems: 100
+          items: {$ref: '#/components/schemas/PartyAccount'}
+          description: The identifiers of the tenant's customers.
+        remove: {type: boolean, description: Remove one party from the scheme's directory.}
+    PartyAccount:
+      type: object
+      additionalProperties: false
+      required: [type, id]
+      properties:
+        type: {$ref: '#/components/schemas/PartyType'}
+        id: {type: string, minLength: 1, maxLength: 128, description: 'The identifier, such as a phone number.'}
+        account: {type: string, minLength: 1, maxLength: 128, description: 'The account that it leads to. Required, except for a removal.'}
+    RegistrationState:
+      type: string
+      enum: [RECEIVED, DONE, REJECTED, UNKNOWN]
+      description: All but RECEIVED are final. After UNKNOWN, repeat the request with a new key.
+    Registration:
+      type: object
+      required: [id, state, parties]
+      properties:
+        id: {type: string, description: The hub's id for the registration.}
+        state: {$ref: '#/components/schemas/RegistrationState'}
+        parties: {type: array, items: {$ref: '#/components/schemas/RegisteredParty'}, description: In the order of the request.}
+    RegisteredParty:
+      type: object
+      required: [type, id, state]
+      properties:
+        type: {type: string, description: 'The type of the identifier, such as MSISDN.'}
+        id: {type: string, description: The identifier.}
+        state: {$ref: '#/components/schemas/RegistrationState'}
+        failure: {$ref: '#/components/schemas/Failure', description: Why the state is REJECTED or UNKNOWN.}
     Empty: {type: object, additionalProperties: false}
     ConfirmRequest:
       type: object
@@ -900,6 +999,7 @@ components:
       properties:
         quoteVersion: {type: integer, minimum: 0, maximum: 1000000, description: The quote that the payer saw. Any other is a 409.}
         otp: {type: string, pattern: '^[!-~]{1,32}$', description: The payer's one-time password.}
+        resend: {type: boolean, description: 'For a request to pay over Mojaloop, have the one-time password sent to the payer again.'}
         actionId: {type: string, maxLength: 64, description: The `id` of the `nextAction`. Required if that has one.}
     ProcessRequest:
       type: object
@@ -1028,6 +1128,7 @@ components:
         name: {type: string, description: 'What the flow asks, in the words of its author, such as `release`.'}
         quote: {$ref: '#/components/schemas/Quote', description: What the payer agrees to by confirming.}
         url: {type: string, description: The page to send the payer to.}
+        retriesLeft: {type: integer, description: 'How many passwords the payer may still enter, if that is known.'}
         message: {type: string, description: The provider's text for the payer.}
         expiresAt: {type: string, format: date-time, description: When the payment is aborted if it is not confirmed.}
     Quote:

@@ -69,6 +69,16 @@ public abstract class Routes {
     return transport.one(new Call("GET", Call.path("parties", partyType, partyId), query, null, null, List.of()), Party.class);
   }
 
+  /** Register or remove parties: POST /v1/registrations. */
+  public Registration createRegistration(String idempotencyKey, RegistrationRequest body) {
+    return transport.one(new Call("POST", Call.path("registrations"), Map.of(), idempotencyKey, body, List.of()), Registration.class);
+  }
+
+  /** Read a registration: GET /v1/registrations/{id}. */
+  public Registration registration(String registrationId) {
+    return transport.one(new Call("GET", Call.path("registrations", registrationId), Map.of(), null, null, List.of()), Registration.class);
+  }
+
   /** Read a balance: GET /v1/accounts/{type}/{id}/balance. The query may have subId. */
   public Balance balance(String partyType, String partyId) {
     return transport.one(new Call("GET", Call.path("accounts", partyType, partyId, "balance"), Map.of(), null, null, List.of()), Balance.class);
