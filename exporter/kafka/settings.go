@@ -41,7 +41,7 @@ type Settings struct {
 	Format string `koanf:"format"`
 	// Registry holds the schema of protobuf and avro; avro needs one.
 	Registry *Registry `koanf:"registry"`
-	// Compression is none, gzip, snappy, lz4 or zstd: lz4.
+	// Compression is none, gzip, snappy, lz4 or zstd: gzip, which common consumers read without a further package.
 	Compression string `koanf:"compression"`
 	// Timeout is how long a broker may take to answer: 15 s.
 	Timeout time.Duration `koanf:"timeout"`
@@ -176,7 +176,7 @@ func (s *Settings) complete() error {
 	s.Format = cmp.Or(s.Format, formatJSON)
 	s.Delivery = cmp.Or(s.Delivery, atLeastOnce)
 	s.TransactionalID = cmp.Or(s.TransactionalID, "payhub")
-	s.Compression = cmp.Or(s.Compression, "lz4")
+	s.Compression = cmp.Or(s.Compression, "gzip")
 	s.Timeout = cmp.Or(s.Timeout, 15*time.Second)
 	s.Create.Partitions = cmp.Or(s.Create.Partitions, 12)
 	s.Create.Replication = cmp.Or(s.Create.Replication, -1)

@@ -60,7 +60,7 @@ func BenchmarkFormats(b *testing.B) {
 
 // BenchmarkDeliver is the cost of a record from the audit stream to the wire; a broker in this process throws it away.
 func BenchmarkDeliver(b *testing.B) {
-	for _, compression := range []string{"none", "lz4", "snappy", "zstd"} {
+	for _, compression := range []string{"none", "gzip", "lz4", "snappy", "zstd"} {
 		b.Run(compression, func(b *testing.B) {
 			cluster := newFake(b, kfake.BlackholeProduce())
 			sink, _ := open(b, kafka.Settings{Brokers: []string{cluster.address}, Compression: compression}, audit.Head{})

@@ -108,7 +108,7 @@ func (b *Broker) Restart(ctx context.Context) error {
 	defer out.Close()
 	server := exec.Command("java", "-Xmx384m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
 		"-Dorg.slf4j.simpleLogger.defaultLogLevel=warn", "-Dorg.slf4j.simpleLogger.log.kafka.server.KafkaRaftServer=info",
-		"-cp", filepath.Join(b.jars, "*"), "kafka.Kafka", b.settings())
+		"-cp", b.ClassPath(), "kafka.Kafka", b.settings())
 	server.Stdout, server.Stderr, server.Dir = out, out, b.folder
 	server.SysProcAttr = fleet.DieWithParent()
 	if err := server.Start(); err != nil {
@@ -153,6 +153,20 @@ func (b *Broker) Thaw() error { return b.process.Signal(syscall.SIGCONT) }
 
 // CPU is the processor time that the broker has used since it was started last.
 func (b *Broker) CPU() time.Duration { return cpu(b.process.Pid) }
+
+// ClassPath has the broker's jars, which include the Java client.
+func (b *Broker) ClassPath() string { return filepath.Join(b.jars, "*") }
+
+// Bytes is the size of a topic's log.
+func (b *Broker) Bytes(topic string) (size int64) {
+	segments, _ := filepath.Glob(filepath.Join(b.folder, "data", topic+"-*", "*.log")) // a topic's name has no wildcard
+	for _, segment := range segments {
+		if info, err := os.Stat(segment); err == nil {
+			size += info.Size()
+		}
+	}
+	return size
+}
 
 // Stop ends the broker and deletes its folder.
 func (b *Broker) Stop() error {

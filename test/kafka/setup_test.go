@@ -30,7 +30,7 @@ func TestMain(m *testing.M) {
 }
 
 // broker gives the broker of this package.
-func broker(t *testing.T) *kafka.Broker {
+func broker(t testing.TB) *kafka.Broker {
 	t.Helper()
 	own.Do(func() { own.broker, own.err = kafka.Start(context.Background()) })
 	var missing *kafka.Unavailable
