@@ -66,6 +66,7 @@ var clientCases = []struct {
 		order := d.payout("stalled", payingWallet, "1.25")
 		order.Settings = &clientSettings{URL: d.settings.URL, Key: d.settings.Key, TimeoutMs: 1000}
 		d.expect(order, "unknown stalled", stall, stall)
+		d.expect(order, "unknown stalled", stayMute, stayMute)
 	}},
 	{"equal amounts are one request", func(d driven) {
 		id := d.idOf(d.payout("scale", payingWallet, "10.5"))

@@ -125,6 +125,12 @@ func stall(w http.ResponseWriter, r *http.Request, _ http.Handler) {
 	<-r.Context().Done()
 }
 
+// stayMute reads a request, and sends not even the headers of a response.
+func stayMute(_ http.ResponseWriter, r *http.Request, _ http.Handler) {
+	_, _ = io.Copy(io.Discard, r.Body) // The server notices a closed connection only after the body.
+	<-r.Context().Done()
+}
+
 func rewrite(change func(body []byte) []byte) fault {
 	return func(w http.ResponseWriter, r *http.Request, hub http.Handler) {
 		r.Header.Del("Accept-Encoding")

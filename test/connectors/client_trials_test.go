@@ -52,7 +52,7 @@ func servePayments(w http.ResponseWriter, r *http.Request) {
 }
 
 // Each program reads a payment in alternating rounds, with a bare HTTP call that parses the JSON and with the library. It prints
-// the fastest round of each, and then its bytes in use at the last of 10,000 and of 100,000 listed payments.
+// its process's CPU time for each after a warm-up, and then its bytes in use at the last of 10,000 and of 100,000 listed payments.
 func TestClientLibrariesAreCheap(t *testing.T) {
 	testkit.Torture(t)
 	const mostCost, mostGrowth = 1.5, 2 << 20

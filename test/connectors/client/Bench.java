@@ -1,4 +1,6 @@
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.sun.management.OperatingSystemMXBean;
+import java.lang.management.ManagementFactory;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -9,6 +11,10 @@ import payhub.client.Client;
 
 /** The benchmark of the Java client. client_trials_test.go describes what it prints. */
 public final class Bench {
+  // The JIT compiler's threads count too, and it needs tens of thousands of calls.
+  private static final int WARM_UP_ROUNDS = 40;
+  private static final int ROUNDS = 15;
+
   public static void main(String[] arguments) throws Exception {
     var url = System.getenv("HUB_URL");
     var hub = new Client(url, "key");
@@ -20,21 +26,25 @@ public final class Bench {
           request.header("Authorization", "Bearer key");
           return json.readTree(http.send(request.build(), BodyHandlers.ofByteArray()).body());
         };
-    long bare = Long.MAX_VALUE;
-    long library = Long.MAX_VALUE;
-    for (int round = 0; round < 100; round++) {
-      bare = Math.min(bare, time(bareCall));
-      library = Math.min(library, time(() -> hub.payment("p")));
+    long bare = 0;
+    long library = 0;
+    for (int round = -WARM_UP_ROUNDS; round < ROUNDS; round++) {
+      if (round == 0) {
+        bare = library = 0;
+      }
+      bare += cpuTime(bareCall);
+      library += cpuTime(() -> hub.payment("p"));
     }
     System.out.printf("%d %d %d %d%n", bare, library, memory(hub, 10_000), memory(hub, 100_000));
   }
 
-  private static long time(Callable<?> call) throws Exception {
-    long start = System.nanoTime();
-    for (int n = 0; n < 50; n++) {
+  private static long cpuTime(Callable<?> call) throws Exception {
+    var system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
+    long start = system.getProcessCpuTime();
+    for (int n = 0; n < 1000; n++) {
       call.call();
     }
-    return System.nanoTime() - start;
+    return system.getProcessCpuTime() - start;
   }
 
   private static long memory(Client hub, int count) {

@@ -4,12 +4,13 @@ import { Client } from 'payhub-client';
 const url = process.env.HUB_URL;
 const hub = new Client({ url, key: 'key' });
 const bare = async () => (await fetch(`${url}/v1/payments/p`, { headers: { Authorization: 'Bearer key' } })).json();
-const fastest = [Infinity, Infinity];
-for (let round = 0; round < 60; round++) {
+const spent = [0, 0];
+for (let round = -10; round < 10; round++) {
   for (const [which, call] of [bare, () => hub.payment('p')].entries()) {
-    const start = performance.now();
-    for (let n = 0; n < 50; n++) await call();
-    fastest[which] = Math.min(fastest[which], performance.now() - start);
+    const start = process.cpuUsage();
+    for (let n = 0; n < 300; n++) await call();
+    const { user, system } = process.cpuUsage(start);
+    if (round >= 0) spent[which] += user + system;
   }
 }
 
@@ -22,4 +23,4 @@ async function memory(count) {
   }
 }
 
-console.log([...fastest, await memory(10_000), await memory(100_000)].join(' '));
+console.log([...spent, await memory(10_000), await memory(100_000)].join(' '));

@@ -1,7 +1,9 @@
 """The benchmark of the Python client. client_trials_test.go describes what it prints."""
 
+import gc
 import os
 import resource
+import time
 import timeit
 
 import httpx
@@ -10,7 +12,7 @@ import payhub_client
 url = os.environ["HUB_URL"]
 hub, http = payhub_client.Client(url, "key"), httpx.Client(headers={"Authorization": "Bearer key"})
 calls = [lambda: http.get(f"{url}/v1/payments/p").json(), lambda: hub.payment("p")]
-rounds = [[timeit.timeit(call, number=50) for call in calls] for _ in range(30)]
+rounds = [[timeit.timeit(call, "gc.enable()", time.process_time, 100, {"gc": gc}) for call in calls] for _ in range(20)][5:]
 
 
 def memory(count):
@@ -18,4 +20,4 @@ def memory(count):
     return resource.getrusage(resource.RUSAGE_SELF).ru_maxrss * 1024
 
 
-print(*map(min, zip(*rounds)), memory(10_000), memory(100_000))
+print(*map(sum, zip(*rounds)), memory(10_000), memory(100_000))

@@ -6,13 +6,12 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"math"
 	"net/http"
 	"net/url"
 	"os"
 	"runtime"
 	"strconv"
-	"time"
+	"syscall"
 
 	"github.com/payhub/payhub/connectors/client"
 )
@@ -20,10 +19,13 @@ import (
 var benched = &client.Client{URL: os.Getenv("HUB_URL"), Key: "key"}
 
 func main() {
-	bare, library := int64(math.MaxInt64), int64(math.MaxInt64)
-	for range 100 {
-		bare = min(bare, timeOf(bareCall))
-		library = min(library, timeOf(func() { must(benched.Payment(context.Background(), "p")) }))
+	var bare, library int64
+	for round := -5; round < 15; round++ {
+		if round == 0 {
+			bare, library = 0, 0
+		}
+		bare += cpuTimeOf(bareCall)
+		library += cpuTimeOf(func() { must(benched.Payment(context.Background(), "p")) })
 	}
 	fmt.Println(bare, library, memory(10_000), memory(100_000))
 }
@@ -37,12 +39,18 @@ func bareCall() {
 	must(payment, json.Unmarshal(must(io.ReadAll(response.Body)), &payment))
 }
 
-func timeOf(call func()) int64 {
-	start := time.Now()
-	for range 50 {
+func cpuTimeOf(call func()) int64 {
+	start := cpuTime()
+	for range 500 {
 		call()
 	}
-	return time.Since(start).Nanoseconds()
+	return cpuTime() - start
+}
+
+func cpuTime() int64 {
+	var usage syscall.Rusage
+	must(0, syscall.Getrusage(syscall.RUSAGE_SELF, &usage))
+	return usage.Utime.Nano() + usage.Stime.Nano()
 }
 
 func memory(count int) uint64 {

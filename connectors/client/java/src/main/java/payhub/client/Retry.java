@@ -7,14 +7,10 @@ import java.net.http.HttpClient;
 import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import javax.net.ssl.SSLHandshakeException;
 import payhub.client.model.Problem;
@@ -64,38 +60,34 @@ record Retry(HttpClient http, int maxAttempts, Duration timeout) {
   }
 
   private <T> Attempt<T> sendOnce(HttpRequest request, Function<byte[], T> parse) {
-    // The timeout of an HttpRequest would end with the response's headers.
-    var pending = http.sendAsync(request, HttpResponse.BodyHandlers.ofByteArray());
+    long deadline = System.nanoTime() + timeout.toNanos();
     RuntimeException failure;
     try {
-      HttpResponse<byte[]> response = pending.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+      HttpResponse<PendingBody> response = http.send(request, headers -> new PendingBody());
+      byte[] body = response.body().await(deadline);
       int status = response.statusCode();
       if (status >= 300) {
-        return rejection(response);
+        return rejection(response, body);
       }
-      return new Attempt<>(status == 204 ? null : parse.apply(response.body()), null, status, 0);
-    } catch (ExecutionException e) {
-      IOException cause = e.getCause() instanceof IOException io ? io : new IOException(e);
-      failure = new UncheckedIOException(cause);
-    } catch (TimeoutException e) {
-      failure = new UncheckedIOException(new HttpTimeoutException("no whole response in time"));
+      return new Attempt<>(status == 204 ? null : parse.apply(body), null, status, 0);
+    } catch (IOException e) {
+      failure = new UncheckedIOException(e);
     } catch (UncheckedIOException | IllegalArgumentException e) {
       failure = e;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       failure = new CancellationException("the thread was interrupted");
     }
-    pending.cancel(true);
     return new Attempt<>(null, failure, 0, 0);
   }
 
   /** A proxy's error has another form, and then no code. */
-  private static Problem problemOf(HttpResponse<byte[]> response) {
+  private static Problem problemOf(HttpResponse<?> response, byte[] body) {
     if (!response.headers().allValues("Content-Type").contains("application/problem+json")) {
       return new Problem();
     }
     try {
-      Problem problem = Json.parse(response.body(), Problem.class);
+      Problem problem = Json.parse(body, Problem.class);
       Integer status = response.statusCode();
       return problem != null && status.equals(problem.getStatus()) ? problem : new Problem();
     } catch (UncheckedIOException e) {
@@ -103,8 +95,8 @@ record Retry(HttpClient http, int maxAttempts, Duration timeout) {
     }
   }
 
-  private static <T> Attempt<T> rejection(HttpResponse<byte[]> response) {
-    Problem problem = problemOf(response);
+  private static <T> Attempt<T> rejection(HttpResponse<?> response, byte[] body) {
+    Problem problem = problemOf(response, body);
     String requestId = response.headers().firstValue("X-Request-Id").orElse(null);
     String seconds = response.headers().firstValue("Retry-After").orElse("");
     long retryAfter = seconds.matches("\\d{1,9}") ? 1000 * Long.parseLong(seconds) : 0;

@@ -11,9 +11,12 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
+import java.util.regex.Pattern;
 
 /** Turns the calls of routes into requests. */
 record Transport(String url, String key, String tenant, Retry retry) {
+  private static final Pattern HTTP_URL = Pattern.compile("(?i)https?://\\S+");
+
   <T> T one(Call call, Class<T> type) {
     return retry.send(build(call), content -> read(call, content, type));
   }
@@ -78,15 +81,17 @@ record Transport(String url, String key, String tenant, Retry retry) {
   }
 
   private HttpRequest build(Call call) {
-    if (!url.matches("(?i)https?://\\S+")) {
+    if (!HTTP_URL.matcher(url).matches()) {
       throw new IllegalArgumentException("the URL must be like https://hub.example");
     }
-    boolean isFile = call.body() instanceof InputStream;
-    HttpRequest.Builder request =
-        HttpRequest.newBuilder(URI.create(url + call.target()))
-            .method(call.method(), BodyPublishers.ofByteArray(content(call.body())))
-            .header("Content-Type", isFile ? "application/octet-stream" : "application/json")
-            .header("Prefer", "wait=5");
+    HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url + call.target()));
+    request.timeout(retry.timeout()).header("Prefer", "wait=5");
+    if (!call.method().equals("GET") || call.body() != null) {
+      boolean isFile = call.body() instanceof InputStream;
+      request
+          .method(call.method(), BodyPublishers.ofByteArray(content(call.body())))
+          .header("Content-Type", isFile ? "application/octet-stream" : "application/json");
+    }
     // A key from a file ends in a line break.
     addHeader(request, "Authorization", key == null ? null : "Bearer " + key.strip());
     addHeader(request, "Platform-TenantId", tenant);
