@@ -106,6 +106,7 @@ func (s tortureSteps) addSuites() {
 		verboseTest+"-run='HoldsAllMembersForOneDecision|SubmitsNothingAgain|LargePayrollIsOneSubmission' ./test/rails")
 	s.add("long", "redundant histories", verboseTest+"-run='^TestRedundantHistories$' ./test/histories")
 	s.add("long", "client libraries", verboseTest+"-run='^TestClientLibraries(WithOtherDependencies|AreCheap)$' ./test/connectors")
+	s.add("long", "shops", verboseTest+"-run='^TestShopsKeepExactBooks$' ./test/connectors")
 	s.add("long", "mock-bank", verboseTest+"-run='^TestMockBankPaysAFile$' ./connectors/rail")
 	s.add("long", "a ledger without its store", verboseTest+"-run='^TestARestartedLedgerWhoseStoreIsLost' ./test/rails")
 	s.add("long", "a month's closes", verboseTest+"-run='^TestAMonthEndsWithEachFloatAtItsProvidersBalance$' ./test/rails")
