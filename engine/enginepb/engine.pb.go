@@ -584,6 +584,7 @@ type JournalEntry struct {
 	// In a model without a task that the rules select, all jobs share one entry that has no name and sets noJournaledTasks.
 	// RESULT: the job of entry ref was completed, with another result than the time before.
 	// TASK: a job of type name, which the rules do not select, was open after the first JOB. Each type has one entry.
+	// EARLY_TASK: the same before the first JOB, if job_types names a harmless type as !TYPE. Harmless types get no such entry.
 	// SET: the process set watched variables.
 	// ERROR: a BPMN error with the code name was thrown; the variable errorMessage has its message.
 	// INCIDENT, RESOLVED: an incident of type name was raised or resolved.

@@ -22,6 +22,13 @@ const (
 	JournalEnd      = "END"      // the owner ended; Name is InstanceCompleted or InstanceTerminated
 )
 
+// JournalEarlyTask is a [JournalTask] before the first [JournalJob]. Its variable process lists the called processes around the job.
+// Only rules that name a harmless job type get such entries, and they came with data format 9.
+const JournalEarlyTask = "EARLY_TASK"
+
+// JournalHarmless begins an entry of [JournalRules.JobTypes] that names a job type which needs no [JournalEarlyTask].
+const JournalHarmless = "!"
+
 // The names of the client entries that the engine itself reads. After the owner's end, the last of them decides when the journal expires.
 const (
 	JournalPin   = "$pin"   // the journal and its idempotency key do not expire

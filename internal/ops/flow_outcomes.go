@@ -10,6 +10,7 @@ import (
 // PaymentFilter is a [TransferFilter] with the filters that were added after that type was released.
 type PaymentFilter struct {
 	TransferFilter
+	andCollections bool
 	// Flow is the id of the process that the payment's instance runs, and Version one of its versions.
 	Flow    string
 	Version int32

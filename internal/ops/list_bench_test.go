@@ -70,7 +70,7 @@ func TestBothPlansOfAFilterFindTheSamePayments(t *testing.T) {
 		if err != nil || planned.Total != int64(want) {
 			t.Errorf("%s: %d payments, want %d (%v)", l.name, planned.Total, want, err)
 		}
-		c, _ := l.filter.condition()
+		c, _ := l.filter.condition(false)
 		if scanned, _, err := s.count(t.Context(), "payments", c.condition); err != nil || scanned != int64(want) {
 			t.Errorf("%s without a lookup: %d payments, want %d (%v)", l.name, scanned, want, err)
 		}

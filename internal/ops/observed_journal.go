@@ -34,6 +34,10 @@ func applyJournal(known map[string]json.RawMessage, entries []sdk.JournalEntry) 
 			known[name], _ = json.Marshal(result) // strings only
 		}
 	}
+	p.RestoreTerms(known)
+	if d := p.Terms.Declared; d != nil && d.Collection {
+		known[factCollection] = json.RawMessage("true")
+	}
 	delete(known, factOwnPayout)
 	if p.PaysByOwnTask() {
 		known[factOwnPayout] = json.RawMessage("true")

@@ -74,7 +74,7 @@ func checkParts(t *testing.T, s *Store) {
 		},
 	} {
 		for _, filter := range filters {
-			plain, err := filter.condition()
+			plain, err := filter.condition(false)
 			mustSucceed(t, err)
 			comparePages(t, fmt.Sprintf("%+v", filter), sort,
 				func(p Page) (List[Transfer], error) { return s.Transfers(t.Context(), filter, p) },

@@ -103,6 +103,7 @@ type labels struct {
 	BatchRow      int    `json:"batchRow,omitempty"`
 	Institution   string `json:"X-Registering-Institution-ID,omitempty"`
 	RequestedBy   string `json:"$requestedBy,omitempty"`
+	Collection    bool   `json:"$collection,omitempty"`
 	RequestID     string `json:"X-Request-Id,omitempty"`
 	TraceParent   string `json:"traceparent,omitempty"`
 }
@@ -187,6 +188,7 @@ const (
 	factReferences = "$references" // those of providers, which may arrive after the end
 	factStatus     = "$status"     // the status by the journal
 	factOwnPayout  = "$ownPayout"  // a task of the flow's own has paid the payee
+	factCollection = "$collection" // it was ordered as a collection
 )
 
 // factSteps is set if the instance has had a money task.
@@ -232,7 +234,7 @@ func (f *facts) names() []string {
 	}
 	all = slices.AppendSeq(all, maps.Values(f.References))
 	all = slices.Concat(all, providerReferences(f.Payment), legTenantNames(f.Payment), holderNames(f.PayerLookup.Name, f.PayeeLookup.Name))
-	all = slices.Concat(all, printedNames(f.Payment), drawnNames(f.Payment))
+	all = slices.Concat(all, printedNames(f.Payment), drawnNames(f.Payment), f.collectionNames())
 	slices.Sort(all)
 	all = slices.Compact(all)
 	all = slices.DeleteFunc(all, func(name string) bool {

@@ -117,7 +117,7 @@ func releasedKind(t *Transfer, f *facts) payment.InstructionKind {
 		return payment.KindRequest
 	case f.Tenant == "":
 		return payment.KindIncoming
-	case f.Movements.Hold.Source == contract.SourceScheme:
+	case f.Labels.Collection, f.Movements.Hold.Source == contract.SourceScheme:
 		return payment.KindCollection
 	case f.PayeeTenant == "", f.OwnPayout, f.Movements.Credit.Source == contract.SourceScheme:
 		return payment.KindPayout

@@ -100,7 +100,7 @@ func (s *Store) OwnedTransfers(ctx context.Context, f PaymentFilter, p Page) (Li
 }
 
 func (s *Store) listTransfers(ctx context.Context, f PaymentFilter, owner string, p Page) (List[Transfer], error) {
-	filter, err := f.condition()
+	filter, err := f.condition(f.andCollections)
 	if err != nil {
 		return List[Transfer]{}, err
 	}
@@ -129,21 +129,26 @@ func (s *Store) listTransfers(ctx context.Context, f PaymentFilter, owner string
 	return found, err
 }
 
-func (f *TransferFilter) condition() (c paymentCondition, err error) {
+func (f *TransferFilter) condition(andCollections bool) (c paymentCondition, err error) {
 	kind := kindTransfer
 	if f.Requests {
 		kind = kindRequest
 	}
 	for _, state := range f.States {
 		switch {
+		case andCollections && slices.Contains(transferStates, contract.State(state)):
 		case f.Requests && !slices.Contains(requestStates, contract.RequestState(state)):
 			return c, fmt.Errorf("%w: a request's state is one of %v, not %q", ErrFilter, requestStates, state)
 		case !f.Requests && !slices.Contains(transferStates, contract.State(state)):
 			return c, fmt.Errorf("%w: a payment's state is one of %v, not %q", ErrFilter, transferStates, state)
 		}
 	}
-	c.where("kind = ?", kind)
-	c.inStates(kind, f.States...)
+	if andCollections {
+		c.requestsOrCollections(f.States)
+	} else {
+		c.where("kind = ?", kind)
+		c.inStates(kind, f.States...)
+	}
 	c.hasOwnIndex = f.Error != ""
 	for _, name := range []struct{ column, value string }{
 		{"transaction_id", f.TransactionID}, {"client_ref", f.ClientRef}, {"correlation_id", f.CorrelationID}, {"batch_id", f.BatchID}, {"", f.Reference},
@@ -157,7 +162,7 @@ func (f *TransferFilter) condition() (c paymentCondition, err error) {
 		}
 	}
 	f.parties(&c)
-	if f.PartyType != "" {
+	if f.PartyType != "" && !andCollections {
 		c.ofPartyType(kind, f.PartyType)
 	}
 	c.atInstitution(f.PayerFSP, "payer_fsp", "tenant")

@@ -127,7 +127,7 @@ func checkPartyWalk(t *testing.T, s *Store) {
 		t.addNames(5003, named, f.nameRows(row.startedAt))
 	}))
 	filter := TransferFilter{PartyID: "275", Started: Period{From: 2000}}
-	plain, err := filter.condition()
+	plain, err := filter.condition(false)
 	mustSucceed(t, err)
 	comparePages(t, "a party", "startedAt",
 		func(p Page) (List[Transfer], error) { return s.Transfers(t.Context(), filter, p) },

@@ -36,7 +36,7 @@ var limited = map[string]auth.Assignment{
 	"red-client":     {Role: auth.PaymentClient, Tenants: []string{"redbank"}},
 	"red-operator":   {Role: auth.Operator, Tenants: []string{"redbank"}},
 	"red-approver":   {Role: auth.Approver, Tenants: []string{"redbank"}},
-	"ams-worker":     {Role: auth.Worker, JobTypes: []string{"ams.*"}},
+	"ams-worker":     {Role: auth.Worker, JobTypes: []string{"ams.*", "transfer-settlement-fineract", "wallet"}},
 	"mail-worker":    {Role: auth.Worker, JobTypes: []string{"mail.*"}},
 }
 

@@ -23,7 +23,8 @@ targetNamespace="t"><process id="one-job" isExecutable="true"><startEvent id="s"
 
 func TestMoneyJobsNeedAGrantByName(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		h := start(t, newProvider(t))
+		const jobs = `[{type: wallet, step: collect, done: [paid=true]}, {type: screen, step: none}]`
+		h := startWith(t, newProvider(t), "--hub.tenants", "[{id: greenbank, jobs: "+jobs+"}, bluebank, redbank]")
 		own := h.dial(sdk.WithToken(h.idp.Token("hub")))
 		_, err := own.Deploy(t.Context(), sdk.Resource{Name: "one-job.bpmn", Content: []byte(oneJob)})
 		h.must(err)
@@ -34,6 +35,11 @@ func TestMoneyJobsNeedAGrantByName(t *testing.T) {
 			{"worker", "mail.send", http.StatusOK, http.StatusNoContent},
 			{"worker", "ams.own", http.StatusForbidden, http.StatusNotFound},
 			{"operator", "ams.own", http.StatusForbidden, http.StatusNotFound},
+			{"worker", "transfer-settlement-fineract", http.StatusForbidden, http.StatusNotFound},
+			{"worker", "wallet", http.StatusForbidden, http.StatusNotFound},
+			{"worker", "screen", http.StatusOK, http.StatusNoContent},
+			{"ams-worker", "transfer-settlement-fineract", http.StatusOK, http.StatusNoContent},
+			{"ams-worker", "wallet", http.StatusOK, http.StatusNoContent},
 			{"ams-worker", "ams.own", http.StatusOK, http.StatusNoContent},
 			{"ams-worker", "hub.own", http.StatusForbidden, http.StatusNotFound},
 		} {

@@ -27,6 +27,9 @@ type customHub struct {
 
 const customJob = "custom-task"
 
+// harmlessCustomJob are the flags of a hub whose paying tenant has declared that the custom task moves no money.
+var harmlessCustomJob = []string{"--hub.tenants", "[{id: greenbank, jobs: [{type: " + customJob + ", step: none}]}, bluebank]"}
+
 // startCustom starts a hub and puts a custom task in front of an element of local-transfer. A BPMN error at the task ends the flow, and
 // so does the variable stop.
 func startCustom(t *testing.T, before string, args ...string) customHub {
@@ -136,7 +139,7 @@ func expectListed(t *testing.T, p *dev.Process, id, state string) {
 func TestAFlowThatEndsBeforeAnyMoneyJobIsAborted(t *testing.T) {
 	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
-		h := startCustom(t, "hold_money")
+		h := startCustom(t, "hold_money", harmlessCustomJob...)
 		for code, end := range map[string]func(*gatewaypb.ActivatedJob){
 			"SANCTIONED": func(job *gatewaypb.ActivatedJob) {
 				_, err := h.gateway.ThrowError(t.Context(), &gatewaypb.ThrowErrorRequest{JobKey: job.Key, ErrorCode: "SANCTIONED", ErrorMessage: "no: SANCTIONED"})

@@ -24,6 +24,15 @@ func (h customHub) deployOneTask(then string) (definitionKey int64) {
 
 func TestCancellingAtAnUndeclaredTask(t *testing.T) {
 	testkit.Integration(t)
+	cancelAtCustomTask(t, "IN_DOUBT")
+}
+
+func TestCancellingAtAHarmlessTask(t *testing.T) {
+	testkit.Integration(t)
+	cancelAtCustomTask(t, "ABORTED", harmlessCustomJob...)
+}
+
+func cancelAtCustomTask(t *testing.T, state string, flags ...string) {
 	const (
 		end      = `<endEvent id="next"/>`
 		hold     = `<serviceTask id="next"><extensionElements><zeebe:taskDefinition type="ams.hold"/></extensionElements></serviceTask>`
@@ -31,12 +40,12 @@ func TestCancellingAtAnUndeclaredTask(t *testing.T) {
 			`"/></extensionElements></callActivity>`
 	)
 	hubtest.Test(t, func(t *testing.T) {
-		h := startCustom(t, "hold_money")
-		for _, c := range []struct{ name, then, migrateTo, state string }{
-			{"the only task", end, "", "IN_DOUBT"},
-			{"the only task, migrated", end, hold, "IN_DOUBT"},
-			{"screening before a hold", hold, "", "ABORTED"},
-			{"screening before a called payment flow", transfer, "", "ABORTED"},
+		h := startCustom(t, "hold_money", flags...)
+		for _, c := range []struct{ name, then, migrateTo string }{
+			{"the only task", end, ""},
+			{"the only task, migrated", end, hold},
+			{"screening before a hold", hold, ""},
+			{"screening before a called payment flow", transfer, ""},
 		} {
 			h.deployOneTask(c.then)
 			id, job := h.pay(c.name)
@@ -51,8 +60,8 @@ func TestCancellingAtAnUndeclaredTask(t *testing.T) {
 				h.must(err)
 			}
 			h.cancel(job)
-			expectListed(t, h.Process, id, c.state)
-			if c.state == "IN_DOUBT" {
+			expectListed(t, h.Process, id, state)
+			if state == "IN_DOUBT" {
 				act(t, h.Process, "transfers/"+id+"/decide", `{"decision":"done","reason":"seen in the books"}`, "grace")
 				expectListed(t, h.Process, id, "COMMITTED")
 			}

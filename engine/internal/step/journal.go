@@ -77,7 +77,7 @@ func (s *Step) journal(key int64, intent record.Intent, value record.Value) {
 			if intent != record.JobCanceled {
 				j.job(v, intent == record.JobCompleted)
 			}
-			j.task(v.Type)
+			j.task(v)
 		} else if j != nil && intent == record.JobCanceled && j.IsStep(v.Type) {
 			j.withdraw(key, v.Type)
 		}
@@ -148,7 +148,8 @@ func (j *Journal) job(v *record.Job, completed bool) {
 
 // task journals the type of a job that has no entry, once, if a selected job came before. A reader then knows all that may have
 // happened since. The end of a job counts too, because it may have been created earlier on a parallel path.
-func (j *Journal) task(jobType string) {
+func (j *Journal) task(v *record.Job) {
+	jobType := v.Type
 	if hasPrefix(jobType, j.DetailedJobTypes) || hasPrefix(jobType, j.JobTypes) || len(j.JobTypes)+len(j.DetailedJobTypes) == 0 {
 		return
 	}
@@ -162,17 +163,41 @@ func (j *Journal) task(jobType string) {
 	}
 	if afterJob {
 		j.Append(record.JournalTask, jobType, 0, nil)
+	} else {
+		j.earlyTask(v)
 	}
+}
+
+// earlyTask journals a job that comes before the first selected one, if the rules want that.
+func (j *Journal) earlyTask(v *record.Job) {
+	namesHarmless := slices.ContainsFunc(j.JobTypes, func(entry string) bool { return strings.HasPrefix(entry, record.JournalHarmless) })
+	if !namesHarmless || slices.Contains(j.JobTypes, record.JournalHarmless+v.Type) {
+		return
+	}
+	view := j.step.View
+	var called [][]byte
+	for i := view.ElementInstance(v.ProcessInstanceKey); i != nil && i.ParentProcessInstanceKey >= 0; {
+		called = append(called, record.AppendJSONString(nil, view.Definition(i.ProcessDefinitionKey).BpmnProcessID))
+		i = view.ElementInstance(i.ParentProcessInstanceKey)
+	}
+	var within record.Builder
+	within.Add("process", 0, slices.Concat([]byte("["), bytes.Join(called, []byte(",")), []byte("]")))
+	j.once(record.JournalEarlyTask, v.Type, within.Document())
 }
 
 // intent finds or appends the entry of a job.
 func (j *Journal) intent(jobType string, input record.Document) int32 {
+	return j.once(record.JournalJob, jobType, input)
+}
+
+// once finds or appends an entry.
+func (j *Journal) once(kind, name string, variables record.Document) int32 {
 	for n := j.length(); n > 1; n-- {
-		if e := j.step.View.JournalEntry(j.owner, n); e.Kind == record.JournalJob && e.Name == jobType && bytes.Equal(e.Variables, input) {
+		if e := j.step.View.JournalEntry(j.owner, n); e.Kind == kind && e.Name == name && bytes.Equal(e.Variables, variables) {
 			return n
 		}
 	}
-	return j.Append(record.JournalJob, jobType, 0, input)
+	return j.Append(kind, name, 0, variables)
 }
 
 // selects reports whether the jobs of an element are journaled.

@@ -49,7 +49,7 @@ type Tenant struct {
 	// AccountSystems are further ones. The ids of their accounts begin with theirs, as in roster:1042.
 	AccountSystems []FurtherSystem `koanf:"accountSystems"`
 	// CollectionKeys maps the keys of an account in POST /channel/collection to an id of accountSystems, or to default. Without
-	// accountSystems the names are free, and replace {ams} in the flow's id. The default is ACCOUNTID: paygops, FOUNDATIONALID: roster.
+	// accountSystems the names are free, and replace {ams} in the flow's id. The default is ACCOUNTID: roster, FOUNDATIONALID: paygops.
 	CollectionKeys map[string]string `koanf:"collectionKeys" setting:"public"`
 	// Rails are the schemes and providers through which it pays and collects from parties outside the hub.
 	Rails []Rail `koanf:"rails"`
@@ -72,6 +72,10 @@ type Tenant struct {
 	GSMA GSMA `koanf:"gsma"`
 	// MPESA is the tenant's M-PESA business account, for collections.
 	MPESA MPESA `koanf:"mpesa"`
+	// Jobs declares what the tenant's own job types do with money in flows without legs. An undeclared job may have moved money.
+	Jobs []Job `koanf:"jobs" setting:"public"`
+	// PaymentHubEE is for a tenant that keeps Payment Hub EE's connectors or callers.
+	PaymentHubEE PaymentHubEE `koanf:"paymentHubEE"`
 	// Signature configures the signing of requests and callbacks.
 	Signature Signature `koanf:"signature"`
 	// Callbacks restricts the callback URLs of the tenant's clients.
@@ -280,6 +284,7 @@ func (l *Loaded) validateTenants(refuse func(key, format string, args ...any)) {
 			}
 		}
 		t.validateAccountSystems(refuse)
+		t.validatePaymentHubEE(refuse)
 	}
 }
 

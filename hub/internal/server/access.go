@@ -55,6 +55,7 @@ func checkDirectStarts(a *access.Control, tenants *tenant.Directory, models *dep
 	if a.Guard == nil {
 		return
 	}
+	a.Guard.SetMoneyJobs(declaredMoneyJobs(tenants))
 	a.Guard.SetStartCheck(func(ctx context.Context, s guard.Start) (isPayment bool, err error) {
 		isPayment, err = hooks.CheckDirectStart(tenants, s.ProcessID, s.Variables)
 		switch isPaymentFlow := isPayment && s.ProcessID != ""; {

@@ -47,6 +47,7 @@ func startPaymentAPI(h *Host, tenants *tenant.Directory, gateway *ownGateway, st
 	options := []api.Option{
 		api.Logger(h.log), api.Signatures(verifiers), api.Authorize(l.access.MayOperate), api.Decides(l.access.Actor), api.Ending(l.draining),
 	}
+	options = append(options, api.ResponseSigners(responseSigners(tenants)))
 	var totals batch.Now
 	if store != nil {
 		totals = batchTotals(store, h.log)

@@ -1,7 +1,9 @@
 package server
 
 import (
+	"cmp"
 	"context"
+	"os"
 	"strings"
 	"time"
 
@@ -13,8 +15,11 @@ import (
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/internal/phee"
+	"github.com/payhub/payhub/internal/phee/dialect"
 	"github.com/payhub/payhub/internal/phee/mojaloop"
+	"github.com/payhub/payhub/internal/phee/observer"
 	"github.com/payhub/payhub/internal/phee/scheme"
+	"github.com/payhub/payhub/internal/platform/signature"
 	"github.com/payhub/payhub/internal/sim/switchsim"
 )
 
@@ -78,4 +83,52 @@ func directory(tenants []string, systems systemsByTenant) switchsim.Directory {
 		}
 		return "", false
 	}
+}
+
+// dialectOf returns nil for a tenant that keeps nothing of Payment Hub EE.
+func dialectOf(t config.Tenant) *dialect.Settings {
+	own := t.PaymentHubEE
+	if !own.Enabled {
+		return nil
+	}
+	s := &dialect.Settings{NotifySuccess: own.NotifySuccess, NotifyFailure: own.NotifyFailure, Timer: own.Timer}
+	s.Zone, _ = time.LoadLocation(cmp.Or(t.Reconciliation.TimeZone, t.AccountSystem.TimeZone)) // validated with the settings
+	s.Validators = map[string]string{}
+	for _, v := range own.Validators {
+		s.Validators[v.AMS] = v.URL
+	}
+	return s
+}
+
+// responseSigners returns the signers of the tenants whose callers expect Payment Hub EE's signature, which needs an RSA key.
+func responseSigners(tenants *tenant.Directory) map[string]*signature.Signer {
+	signers := map[string]*signature.Signer{}
+	for _, t := range tenants.All() {
+		if t.PaymentHubEE != nil && t.SignKey != "" {
+			key, _ := os.ReadFile(t.SignKey) // callbackPolicies reports an unreadable key
+			signers[t.ID], _ = signature.NewSigner(signature.PHEE, key, t.ID)
+		}
+	}
+	return signers
+}
+
+func declaredMoneyJobs(tenants *tenant.Directory) (jobTypes []string) {
+	for _, t := range tenants.All() {
+		for _, d := range t.Jobs {
+			if d.Step != observer.StepNone {
+				jobTypes = append(jobTypes, d.Type)
+			}
+		}
+	}
+	return jobTypes
+}
+
+// checkDeclarationsFormat rejects settings that the previous release could not read after a rollback.
+func checkDeclarationsFormat(ctx context.Context, h *Host, tenants *tenant.Directory) error {
+	for _, t := range tenants.All() {
+		if _, err := intake.MayDeclare(ctx, h.Client, t); err != nil {
+			return err
+		}
+	}
+	return nil
 }

@@ -15,8 +15,8 @@ import (
 // KeptFiles are the patterns of the files in engine.data that a backup lacks and a restored node needs: keys, secrets and ledgers.
 var KeptFiles = []string{"audit.key", "audit-keys.json", "hub.key", "mojaloop-*.secret", "ledger-*.db", "ledger-*.db-wal"}
 
-// workerBarrier withholds the jobs of users' workers until the recovery, because their payment may have been cancelled. Money jobs go
-// on: their workers wait by themselves, and the recovery is one of them.
+// workerBarrier withholds the jobs of users' workers until the recovery, because their payment may have been cancelled. The hub's
+// own jobs go on: their workers wait by themselves, and the recovery is one of them.
 type workerBarrier struct {
 	node    *node
 	client  *sdk.Client
@@ -26,7 +26,7 @@ type workerBarrier struct {
 }
 
 func (w *workerBarrier) check(ctx context.Context, jobType string) error {
-	if auth.IsMoneyJob(jobType) || w.isOpen.Load() {
+	if auth.IsHubJob(jobType) || w.isOpen.Load() {
 		return nil
 	}
 	err := w.barrier.Check(ctx, time.Time{})

@@ -44,7 +44,7 @@ func tenantsOf(n *node, configured []config.Tenant) (*tenant.Directory, error) {
 			CallbackMethod: t.Callbacks.Method, Times: timesOf(t),
 			Rails: railIDs(t), Routes: routesOf(t), Limited: len(t.PayerLimits) > 0, Hooks: bound, Pins: pins,
 			Fees: feesOf(t.Fees), Checks: checksOf(t), Country: t.Country, Systems: systemsOf(t), CollectionKeys: t.CollectionKeys,
-			CollectionRepeats: t.CollectionRepeats, Bound: purposes,
+			CollectionRepeats: t.CollectionRepeats, Bound: purposes, Jobs: t.Declarations(), PaymentHubEE: dialectOf(t),
 		}
 		if err := checkCodes(t); err != nil {
 			return nil, fmt.Errorf("tenant %q: %w", t.ID, err)

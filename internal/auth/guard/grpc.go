@@ -142,7 +142,7 @@ func (g *Guard) admit(ctx context.Context, method string) (*auth.Subject, error)
 func (g *Guard) authorize(ctx context.Context, s *auth.Subject, method string, request any) error {
 	err := check(s, method, request)
 	if err == nil && mustNameMoneyJobs(s) {
-		err = checkMoneyJobs(s, request)
+		err = g.checkMoneyJobs(s, request)
 	}
 	if err == nil {
 		err = checkKeys(s, method, request)
@@ -206,7 +206,7 @@ func (g *Guard) call(ctx context.Context, s *auth.Subject, method string, reques
 		supervised = true
 	}
 	if rule.Action == auth.FinishJobs {
-		ctx = gateway.WithJobTypes(ctx, jobTypesFor(s, request, supervised))
+		ctx = gateway.WithJobTypes(ctx, g.jobTypesFor(s, request, supervised))
 	}
 	// A worker that cancels or modifies an instance can stop a payment, and the engine's own record names no caller.
 	intervenes := rule.Action == auth.Modify && !slices.Contains(s.Roles, auth.Hub)

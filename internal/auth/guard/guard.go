@@ -50,6 +50,7 @@ type Guard struct {
 	rates     *httpguard.Buckets // nil without a limit
 	approvals atomic.Pointer[Approvals]
 	starts    atomic.Pointer[StartCheck]
+	moneyJobs atomic.Pointer[[]string]
 
 	// Trail records administrative actions and denials.
 	Trail *Trail

@@ -10,12 +10,22 @@ import (
 	"github.com/payhub/payhub/internal/auth"
 )
 
+// SetMoneyJobs adds the job types that tenants have declared to the money jobs.
+func (g *Guard) SetMoneyJobs(declared []string) { g.moneyJobs.Store(&declared) }
+
+func (g *Guard) declaredMoneyJobs() []string {
+	if declared := g.moneyJobs.Load(); declared != nil {
+		return *declared
+	}
+	return nil
+}
+
 // mustNameMoneyJobs reports whether a subject may touch only the money jobs that its grants name.
 func mustNameMoneyJobs(s *auth.Subject) bool { return !slices.Contains(s.Roles, auth.Hub) }
 
 // checkMoneyJobs denies the activation of a money job that the subject is not granted by name. A journal entry can say all that the
 // report of a money task can, so writing one needs the grant of all money tasks.
-func checkMoneyJobs(s *auth.Subject, request any) error {
+func (g *Guard) checkMoneyJobs(s *auth.Subject, request any) error {
 	const allSteps = contract.StepPrefix + "*"
 	var needed string
 	switch r := request.(type) {
@@ -30,20 +40,20 @@ func checkMoneyJobs(s *auth.Subject, request any) error {
 			needed = allSteps
 		}
 	}
-	if !auth.IsMoneyJob(needed) || s.Names(needed) {
+	if !auth.IsMoneyJob(needed) && !slices.Contains(g.declaredMoneyJobs(), needed) || s.Names(needed) {
 		return nil
 	}
 	return fmt.Errorf("%q needs the role worker with %.100q in its jobTypes", s.Name, needed)
 }
 
 // jobTypesFor returns the job types to which a job command is limited; nil if there is no limit. Only the partition knows a key's type.
-func jobTypesFor(s *auth.Subject, request any, supervised bool) []string {
+func (g *Guard) jobTypesFor(s *auth.Subject, request any, supervised bool) []string {
 	allowed := s.DirectJobTypes(auth.FinishJobs)
 	_, givesRetries := request.(*gatewaypb.UpdateJobRetriesRequest)
 	if !mustNameMoneyJobs(s) || supervised && givesRetries {
 		return allowed
 	}
-	return s.WithoutUnnamedMoneyJobs(allowed)
+	return s.WithoutUnnamedMoneyJobs(allowed, g.declaredMoneyJobs())
 }
 
 // maySkipApproval reports whether a command could run an operator's action that nobody has approved. Only the partition knows the

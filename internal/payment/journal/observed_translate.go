@@ -67,6 +67,9 @@ func Translate(r *observer.Payment, status contract.Status) *payment.Payment {
 		return addOperation(p, leg, kind, contract.Key(t.TransactionID, op), target, settled(result, op, status.State))
 	}
 	if p.Leg(payment.PayerLeg).OnRail() {
+		if len(r.Flagged) > 0 { // A declared collection is booked only with its deposit.
+			steps.Book = cmp.Or(steps.Book, steps.Hold)
+		}
 		add(payment.PayerLeg, payment.Collect, contract.Operation(payment.Collect), "", steps.Book)
 	} else if hold := add(payment.PayerLeg, payment.Hold, contract.OpHold, "", steps.Hold); hold != "" {
 		steps.Book.Charge = cmp.Or(r.LateCharge, steps.Book.Charge)

@@ -71,16 +71,17 @@ func (p *Payment) applyClient(e sdk.JournalEntry) {
 	switch {
 	case Opens(e):
 		decode(e.Variables, &p.Terms)
+		if d := p.Terms.Declared; d != nil && d.Paybill {
+			p.beginFlagged(paybill)
+			p.Awaited = paybill.Type
+		}
 	case strings.HasPrefix(e.Name, EntryDecision):
 		replace(e.Variables, &p.Decision)
 		p.Resolved = contract.Status{}
 	case strings.HasPrefix(e.Name, EntryReference):
 		var r ProviderReference
 		decode(e.Variables, &r)
-		if p.References == nil {
-			p.References = map[string]string{}
-		}
-		p.References[strings.TrimPrefix(e.Name, EntryReference)] = r.Value
+		p.noteReference(strings.TrimPrefix(e.Name, EntryReference), r.Value)
 		p.Disputed = p.Disputed || e.Name == EntryReference+OtherAmount
 	case e.Name == EntryStatus:
 		var status LateStatus
@@ -98,4 +99,11 @@ func (p *Payment) applyClient(e sdk.JournalEntry) {
 			p.Refunds = append(p.Refunds, r)
 		}
 	}
+}
+
+func (p *Payment) noteReference(kind, value string) {
+	if p.References == nil {
+		p.References = map[string]string{}
+	}
+	p.References[kind] = value
 }

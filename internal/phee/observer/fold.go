@@ -60,6 +60,13 @@ type ForeignJobs struct {
 	OwnJob string `json:"ownJob,omitempty"`
 	// UnknownJob is the type of a job after the first money job that neither the flow declares nor the hub knows.
 	UnknownJob string `json:"unknownJob,omitempty"`
+	// Undeclared is the first such type at any point of a payment that has [Terms.Declared]. That payment cannot be ABORTED by itself.
+	Undeclared string `json:"undeclared,omitempty"`
+	// Flagged are the declared money jobs, and Awaited is the type of the one whose result the flow's next message has.
+	Flagged []FlaggedJob `json:"flagged,omitempty"`
+	Awaited string       `json:"awaited,omitempty"`
+	// Uninterpreted is the type of a money job outside the hub's account systems that has no declaration.
+	Uninterpreted string `json:"uninterpreted,omitempty"`
 }
 
 // Retention is what the journal says about its own expiry.
@@ -154,11 +161,10 @@ func (p *Payment) Apply(e sdk.JournalEntry) {
 		p.applyClient(e)
 	case record.JournalJob:
 		p.applyJob(e)
-	case record.JournalTask:
-		if !knownJob(e.Name) {
-			p.UnknownJob = e.Name
-		}
+	case record.JournalTask, record.JournalEarlyTask:
+		p.applyTask(e, e.Kind == record.JournalEarlyTask)
 	case record.JournalResult:
+		p.applyFlaggedResult(e)
 		p.applyResult(e)
 	case record.JournalSet:
 		p.applyVariables(e.Variables)
@@ -196,6 +202,10 @@ func (p *Payment) applyJob(e sdk.JournalEntry) {
 		p.Opaque = true
 		return
 	}
+	if d, isDeclared := p.Terms.declaration(e.Name); isDeclared {
+		p.beginFlagged(d)
+		return
+	}
 	var input contract.Request[Intent]
 	decode(e.Variables, &input)
 	intent := input.Request
@@ -216,6 +226,9 @@ func (p *Payment) applyJob(e sdk.JournalEntry) {
 	case e.Name != contract.JobStatus:
 		if p.attempted() && !knownJob(e.Name) {
 			p.OwnJob = e.Name
+		}
+		if p.Terms.Declared != nil {
+			p.Uninterpreted = e.Name
 		}
 		p.External = true
 	}
@@ -250,6 +263,9 @@ func (p *Payment) applyResult(e sdk.JournalEntry) {
 func (p *Payment) applyVariables(text []byte) {
 	var set map[string]json.RawMessage
 	decode(text, &set)
+	if p.Terms.Declared != nil {
+		p.applyFlaggedVariables(set)
+	}
 	r := &p.Reported
 	replace(set[contract.VarPayerLookup], &r.PayerLookup)
 	replace(set[contract.VarPayeeLookup], &r.PayeeLookup)

@@ -9,19 +9,22 @@ import (
 	"github.com/payhub/payhub/internal/payment"
 )
 
-// harmlessJobs are prefixes of the job types that pay no payee: those of the built-in flows, then those of Payment Hub EE.
-var harmlessJobs = []string{
+// hubsHarmlessJobs are the job types of the retired flows that pay no payee.
+var hubsHarmlessJobs = []string{
 	contract.JobLookup, contract.JobQuote, contract.JobHooksRun, contract.JobWalletCheck, contract.JobPartyRequest,
 	contract.JobQuoteRequest, contract.JobTransferQuery, contract.JobTransferCheck, contract.JobErrorAnswer,
 	contract.JobExchangeAsk, contract.JobExchangeReserve,
+}
 
+// harmlessJobs are the prefixes by which a payment without [Terms.Declared] knows the job types that pay no payee.
+var harmlessJobs = slices.Concat(hubsHarmlessJobs, []string{
 	"account-identifier-", "account-lookup", "checkAccountStatus", "delete-workflow-instancekey", "get-transaction-status", "getMockStatus",
 	"mockPayeeAccountStatus", "mockPayeeLookup", "mockPayerReleaseBlock", "mockReleaseBlock", "notify-ams-failure", "notify-operator",
 	"party-lookup-", "payee-quote-", "payee-transfer-response-", "payer-local-quote-", "payer-request-confirm-", "quote-", "release-block",
 	"send-callback", "send-error-to-channel", "send-payee-failure-to-channel", "send-payee-success-to-channel", "send-success-to-channel",
 	"send-transaction-state-response-", "send-unknown-to-channel", "sendConfirmationChannel", "sendFailureChannel", "sendFineractFailure",
 	"sendTimeoutChannel", "transactionState", "transfer-validation", "validate-transactional-data",
-}
+})
 
 // knownJob reports whether a job type pays no payee, or pays at a place that the hub can query.
 func knownJob(jobType string) bool {
@@ -35,10 +38,15 @@ func (p *Payment) UnknownPayout() string {
 	if !p.HoldOpen() {
 		return ""
 	}
-	return p.foreignJob()
+	return cmp.Or(p.foreignJob(), p.Undeclared)
 }
 
 func (p *Payment) foreignJob() string { return cmp.Or(p.OwnJob, p.UnknownJob) }
+
+// isElsewhere reports whether a result comes from a place that is no account system of this hub.
+func isElsewhere(r contract.Result) bool {
+	return r.Source == contract.SourceScheme || r.Source == SourceConnector
+}
 
 // confirms reports whether a result has an outcome on other grounds than an operator's decision.
 func confirms(r contract.Result, outcome contract.Outcome) bool {
@@ -101,7 +109,7 @@ func (p *Payment) PayeeAccount() contract.LookupResult {
 	switch {
 	case credit != nil && credit.Tenant == p.Terms.PayeeTenant && credit.Result.Outcome != contract.Rejected:
 		found.Account = credit.Account
-	case credit != nil, p.foreignJob() != "", p.Reported.Credit.Source == contract.SourceScheme:
+	case credit != nil, p.foreignJob() != "", isElsewhere(p.Reported.Credit):
 		return contract.LookupResult{}
 	}
 	return found

@@ -26,7 +26,7 @@ func (p *Payment) Status() contract.Status {
 	if p.Legs != nil {
 		return p.Legs.Status()
 	}
-	s := p.byResults()
+	s := p.withJobsChecked(p.byResults())
 	// A decision about a payment with an open hold counts only once the check of that hold has booked or released it.
 	if !p.Ended || s.State != contract.InDoubt || p.Decided() == "" || p.HoldOpen() {
 		return s
@@ -41,7 +41,7 @@ func (p *Payment) Status() contract.Status {
 func (p *Payment) HoldOpen() bool {
 	s := p.Steps()
 	held := s.Hold.Outcome == contract.Done || s.Hold.Outcome == contract.Unknown || s.Hold.Source == contract.SourceOperator
-	return held && s.Hold.Source != contract.SourceScheme && s.Book.Outcome != contract.Done && s.Release.Outcome != contract.Done
+	return held && !isElsewhere(s.Hold) && s.Book.Outcome != contract.Done && s.Release.Outcome != contract.Done
 }
 
 // CreditedLocally reports whether the flow ordered the agreed credit, and no other, under the standard key. The payee's account system
@@ -101,7 +101,7 @@ func (p *Payment) byResults() contract.Status {
 // Payment Hub EE report a scheme's credit before the booking only when they wait for an operator.
 func (p *Payment) booking(s contract.Steps) bool {
 	return !p.Ended && s.Credit.Outcome == contract.Done && s.Book.Outcome == "" && s.Release.Outcome == "" &&
-		(s.Credit.Source == "" || p.Intent(contract.OpHold) != nil)
+		(s.Credit.Source == "" || s.Credit.Source == SourceConnector || p.Intent(contract.OpHold) != nil)
 }
 
 // Steps are the results that count: those that the flow reported, corrected by those of the account systems.

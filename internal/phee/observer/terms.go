@@ -40,6 +40,8 @@ type Terms struct {
 	CheckPostings bool `json:"checkPostings,omitempty"`
 	// Incoming marks a transfer from a scheme: only the payee's side is at this hub.
 	Incoming bool `json:"incoming,omitempty"`
+	// Declared is nil in a payment that began before data format 9, and in one that a scheme has started.
+	Declared *Declared `json:"declared,omitempty"`
 }
 
 // TermsOf returns the terms of a transfer that starts with these variables.
@@ -101,6 +103,9 @@ func (t Terms) Journal() *sdk.Journal {
 	// The second group carries requests and results through money jobs and resolve-outcome.
 	rules.Protected = append(append([]string(nil), steps...), contract.VarRequest, contract.VarResult, contract.VarTenantArg, contract.VarOperation,
 		contract.VarKey, contract.VarOperator, "exchange", "terms", "externalAccountId", contract.VarHookRun, contract.VarHookOutput)
+	if t.Declared != nil {
+		t.addDeclared(rules)
+	}
 	return &sdk.Journal{Name: entryTerms, Variables: t, Rules: rules}
 }
 

@@ -7,6 +7,8 @@ package mask
 var readable = map[treatment][]string{
 	// The names of users, which may look like a pattern.
 	keep: {"by", "assignee", "candidateUsers", "candidateUsersList", "createdBy", "decidedBy"},
+	// A tenant's declarations of its job types, from which a reader derives the status.
+	cleared: {"jobType", "jobStep", "doneIf", "rejectedIf", "receiptIn"},
 	// What operators and auditors search by.
 	identifier: {
 		"transactionId", "transactionRequestId", "transferId", "quoteId", "batchId", "originalTransactionId", "businessKey", "amount",

@@ -18,7 +18,7 @@ var obeyedSettings = []string{
 	"tenant.id", "tenant.scheme", "tenant.flows", "tenant.hooks", "tenant.fees", "tenant.checks", "tenant.suspenseAccounts",
 	"tenant.escrowAccounts", "tenant.loanCentsAccounts", "tenant.defaultPayee", "tenant.latePolicy",
 	"tenant.times", "tenant.accountSystems", "tenant.routes", "tenant.payerLimits", "tenant.accountAttributes",
-	"tenant.collectionRepeats", "tenant.grants", "tenant.reconciliation",
+	"tenant.collectionRepeats", "tenant.grants", "tenant.reconciliation", "tenant.jobs", "tenant.paymentHubEE",
 }
 
 // irrelevantSettings cannot change the result of a flow, or describe what a case's mocks stand for.

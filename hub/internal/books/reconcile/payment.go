@@ -12,6 +12,7 @@ import (
 	"github.com/payhub/payhub/internal/ops"
 	model "github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/lineage"
+	"github.com/payhub/payhub/internal/phee/observer"
 )
 
 // Payments is what a run reads of the operations store.
@@ -81,7 +82,7 @@ type leg struct {
 
 // remote reports whether a result came from elsewhere than an account system of this hub.
 func remote(r contract.Result) bool {
-	return r.Source == contract.SourceScheme || r.Source == contract.ChannelPeer || r.Source == "mock"
+	return r.Source == contract.SourceScheme || r.Source == contract.ChannelPeer || r.Source == observer.SourceConnector || r.Source == "mock"
 }
 
 // paymentOf derives the postings and statement rows that a payment should have.

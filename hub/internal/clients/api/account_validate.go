@@ -48,6 +48,9 @@ type validation struct {
 // validateAccount serves POST /accounts/validate/{idName}/{idVal}. The tenant's account system is asked by the tenant's
 // flow; an address that a caller names (amsUrl) is never called. The flow leaves its answer in payeeLookup.
 func (a *API) validateAccount(r *http.Request) reply {
+	if caller, p := a.caller(r, headerHolder); p == nil && caller.PaymentHubEE != nil && r.Header.Get(headerAMSURL) != "" {
+		return a.validatePaybill(r, caller)
+	}
 	in, p := a.take(r, apiValidation, headerHolder)
 	if p != nil {
 		return refuse(p)
@@ -165,5 +168,5 @@ func notReconciled(found contract.Result) *Reason {
 	if found.Outcome == contract.Done {
 		return nil
 	}
-	return &Reason{Code: errorCode(contract.Status{State: contract.Aborted, Code: found.Code}), Description: found.Reason}
+	return &Reason{Code: ErrorCode(contract.Status{State: contract.Aborted, Code: found.Code}), Description: found.Reason}
 }

@@ -38,6 +38,7 @@ type API struct {
 	batchNow batch.Now
 
 	verifiers map[string]*signature.Verifier
+	signers   map[string]*signature.Signer
 	uploads   map[string]payroll.Slots // by tenant; a file has one from its first byte on
 	operator  Operator
 	authorize func(r *http.Request, role string) error

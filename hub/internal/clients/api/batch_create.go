@@ -47,6 +47,9 @@ func (a *API) createBatch(r *http.Request) reply {
 	if p != nil {
 		return refuse(p)
 	}
+	if len(file.content) == 0 && caller.PaymentHubEE != nil {
+		return refuse(noFile())
+	}
 	if p := a.verify(r, caller, file.signed(a.verifiers[caller.ID])); p != nil {
 		return refuse(p)
 	}

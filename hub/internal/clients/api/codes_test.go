@@ -37,7 +37,7 @@ func TestEveryCodeIsInTheTable(t *testing.T) {
 	}
 	for _, code := range contract.Codes() {
 		for _, step := range []string{contract.VarPayerLookup, contract.VarPayeeLookup, contract.VarHold, contract.VarCredit, ""} {
-			if reason := errorCode(contract.Status{State: contract.Aborted, Code: code, Step: step}); categories[reason] == "" {
+			if reason := ErrorCode(contract.Status{State: contract.Aborted, Code: code, Step: step}); categories[reason] == "" {
 				t.Errorf("%s at %s is told as %q, which is in no category", code, step, reason)
 			}
 		}

@@ -38,7 +38,7 @@ func collectionKeys(t tenant.Tenant) map[string]string {
 	if len(t.CollectionKeys) > 0 {
 		return t.CollectionKeys
 	}
-	return map[string]string{"ACCOUNTID": "paygops", "FOUNDATIONALID": "roster"}
+	return map[string]string{"ACCOUNTID": "roster", "FOUNDATIONALID": "paygops"}
 }
 
 // collectionPayee returns the account that a key and its value name. Only the tenant's own keys choose a further account system.
@@ -70,6 +70,9 @@ func (a *API) collect(r *http.Request) reply {
 	onRail := routed != "" || in.caller.HasRail(scheme)
 	request, order, own := readCollection(&in, onRail)
 	order.Via, order.RoutedRail = scheme, routed
+	if site := in.caller.PaymentHubEE; site != nil && !onRail {
+		order.Channel.Dialect = site.Collection(in.body, order.Payer.ID, order.Amount, scheme, order.Channel.AccountSystem)
+	}
 	answer := warnOfUnread(a.submit(r, in, order, collectionNames), in.body, own, request, instructionFields{}, collectionPayer{})
 	if order.Confirm {
 		return warn(answer, "confirm is true, so the collection waits for POST /channel/transfer/{transactionId}/consent")

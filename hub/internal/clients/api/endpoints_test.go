@@ -23,11 +23,13 @@ var posts = []struct {
 	{path: "/channel/transfer", body: payment, dearer: `"99.00"`, flow: "local-transfer", api: "transfer"},
 	{path: "/channel/transactionRequest", body: payment, dearer: `"99.00"`, flow: "request-to-pay", api: "transactionRequest"},
 	{
-		path: "/channel/collection", flow: "mpesa_flow_paygops-greenbank", api: "collection", dearer: `"99.00"`,
+		path: "/channel/collection", flow: "mpesa_flow_roster-greenbank", api: "collection", dearer: `"99.00"`,
 		body: `{"payer":[{"key":"MSISDN","value":"27710101999"},{"key":"ACCOUNTID","value":"L-12"}],"amount":{"amount":"10.50","currency":"USD"}}`,
 	},
 	{
-		path: "/channel/collection", flow: "airtel_flow_roster-greenbank", api: "collection", dearer: `"99.00"`, headers: []string{"X-Payment-Scheme: airtel"},
+		path: "/channel/collection", flow: "airtel_flow_paygops-greenbank", api: "collection", dearer: `"99.00"`,
+		headers: []string{"X-Payment-Scheme: airtel"},
+
 		body: `{"payer":[{"key":"msisdn","value":"27710101999"},{"key":"FOUNDATIONALID","value":"L-12"}],"amount":{"amount":"10.50","currency":"USD"}}`,
 	},
 	{path: "/channel/gsma/transfer", body: gsma, dearer: `"99.00"`, flow: "gsma_base_transaction-greenbank", api: "gsma.transfer"},

@@ -52,7 +52,7 @@ func (a *API) gsmaTransaction(r *http.Request) reply {
 	var g GSMATransfer
 	var order intake.Order
 	if decode(in.body, &g, v) {
-		payer, payee := namedParty(v, "payer", g.Payer), namedParty(v, "payee", g.Payee)
+		payer, payee := namedParty(&in, "payer", g.Payer), namedParty(&in, "payee", g.Payee)
 		if g.SubType == "" {
 			v.add(codeMissing, "subType", "is missing: together with type, it selects the flow")
 		}
@@ -61,11 +61,15 @@ func (a *API) gsmaTransaction(r *http.Request) reply {
 	}
 	order.Kind, order.API, order.Via = payment.KindTransfer, apiGSMATransaction, one(r, v, headerPayee)
 	order.Channel.GSMA = &intake.GSMA{Purpose: tenant.PurposeGSMATransaction, Type: g.Type, SubType: g.SubType, AMSName: ams}
+	if in.caller.PaymentHubEE != nil {
+		addDialect(&in, &order)
+	}
 	return a.submit(r, in, order, gsmaNames(headerPayee))
 }
 
 // namedParty takes the first identifier of a list.
-func namedParty(v *violations, field string, all []GSMAParty) (party contract.Party) {
+func namedParty(in *posted, field string, all []GSMAParty) (party contract.Party) {
+	v, mayBeHashed := &in.mistakes, in.caller.PaymentHubEE != nil && field == "payer" // M-PESA conceals a paybill's payer
 	if len(all) == 0 {
 		v.add(codeMissing, field, "is missing: a list of {partyIdType, partyIdIdentifier}")
 		return party
@@ -78,7 +82,7 @@ func namedParty(v *violations, field string, all []GSMAParty) (party contract.Pa
 			v.add(codeFormat, field+".partyIdType", "must be one of %s", strings.Join(partyTypes, ", "))
 		case strings.TrimSpace(p.ID) == "":
 			v.add(codeMissing, field+".partyIdIdentifier", "is missing")
-		case !printable(p.ID, 128), strings.EqualFold(p.Type, "MSISDN") && !msisdn.MatchString(p.ID):
+		case !printable(p.ID, 128), strings.EqualFold(p.Type, "MSISDN") && !mayBeHashed && !msisdn.MatchString(p.ID):
 			v.add(codeFormat, field+".partyIdIdentifier", "must be printable text of at most 128 bytes, of an MSISDN 5 to 15 digits")
 		}
 	}

@@ -821,7 +821,7 @@ paths:
       operationId: validateAccount
       tags: [accounts]
       summary: Validate an account
-      description: "The tenant's flow for account-validation queries its account system. The header amsUrl is rejected, and X-CallbackURL is not supported."
+      description: "The tenant's flow for account-validation queries its account system. X-CallbackURL is not supported. The header amsUrl is never called: it is rejected, or at a tenant with paymentHubEE it passes the request to the validator of amsName."
       parameters:
         - $ref: "#/components/parameters/Tenant"
         - $ref: "#/components/parameters/Correlation"
@@ -1671,6 +1671,7 @@ components:
         errorDescription: {type: string}
         developerMessage: {type: string}
         defaultUserMessage: {type: string}
+        errorInformation: {type: string, description: "Only for a batch without a file, at a tenant with paymentHubEE."}
         errorParameters:
           type: array
           items:

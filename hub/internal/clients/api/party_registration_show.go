@@ -70,7 +70,7 @@ func registrationOf(id, api string, view sdk.InstanceView) (Registration, error)
 func registrationError(o registration.Outcome) *Reason {
 	switch o.State {
 	case registration.Rejected:
-		return &Reason{Code: errorCode(contract.Status{State: contract.Aborted, Code: o.Code}), Description: o.Reason}
+		return &Reason{Code: ErrorCode(contract.Status{State: contract.Aborted, Code: o.Code}), Description: o.Reason}
 	case registration.Unknown:
 		return &Reason{Code: string(o.Code), Description: o.Reason}
 	}

@@ -26,6 +26,8 @@ type Problem struct {
 	User        string      `json:"defaultUserMessage"`
 	Parameters  []KeyValue  `json:"errorParameters,omitempty"`
 	Errors      []Violation `json:"errors,omitempty"`
+	// Information is the bulk processor's own error, for the callers that read it.
+	Information string `json:"errorInformation,omitempty"`
 
 	status     int
 	retryAfter time.Duration

@@ -2,7 +2,6 @@ package api
 
 import (
 	"context"
-	"encoding/json"
 	"log/slog"
 	"net/http"
 	"runtime/debug"
@@ -56,8 +55,7 @@ func (a *API) serve(endpoint func(*http.Request) reply, patience time.Duration) 
 		w.Header().Set("Content-Type", "application/json")
 		w.Header().Set("Cache-Control", "no-store")
 		w.Header().Set("X-Content-Type-Options", "nosniff")
-		w.WriteHeader(status)
-		err := json.NewEncoder(w).Encode(body)
+		err := a.write(w, r, status, body)
 		a.logLine(r, answer, status, a.now().Sub(began), err)
 	})
 }

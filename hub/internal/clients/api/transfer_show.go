@@ -157,13 +157,13 @@ func channelState(s contract.Status) (string, *Reason) {
 	case contract.InDoubt:
 		return string(contract.Reserved), &Reason{Code: string(contract.InDoubt), Description: s.Reason}
 	case contract.Aborted:
-		return string(s.State), &Reason{Code: errorCode(s), Description: s.Reason}
+		return string(s.State), &Reason{Code: ErrorCode(s), Description: s.Reason}
 	}
 	return string(s.State), nil
 }
 
-// errorCode is the channel's word for why a payment was aborted.
-func errorCode(s contract.Status) string {
+// ErrorCode is the channel's word for why a payment was aborted.
+func ErrorCode(s contract.Status) string {
 	if s.Step == payment.StepFlow && !slices.Contains(contract.Codes(), s.Code) {
 		return string(s.Code)
 	}

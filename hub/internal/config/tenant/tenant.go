@@ -16,6 +16,8 @@ import (
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/payment/partyid"
+	"github.com/payhub/payhub/internal/phee/dialect"
+	"github.com/payhub/payhub/internal/phee/observer"
 )
 
 // The schemes.
@@ -71,6 +73,10 @@ type Tenant struct {
 	Systems []System
 	// CollectionKeys maps the keys of an account in POST /channel/collection to the name of its system. Nil means Payment Hub EE's two.
 	CollectionKeys map[string]string
+	// Jobs declares its own job types in flows without legs.
+	Jobs []observer.Declaration
+	// PaymentHubEE is nil unless it keeps Payment Hub EE's connectors or callers.
+	PaymentHubEE *dialect.Settings
 	// Rails are the ids of its rails.
 	Rails []string
 	// Routes pick the rails of a payment whose caller names no institution.

@@ -247,7 +247,7 @@ func (a *batchAPI) batchPayments(r *request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return pheePageOf(found, number, size, func(t *ops.Transfer) pheeTransfer { return pheeTransferOf(t, b.Tenant) }), nil
+	return pheePageOf(found, number, size, func(t *ops.Transfer) pheeTransfer { return r.pheeTransferOf(t, b.Tenant) }), nil
 }
 
 // batchPage reads which page is wanted, under either of the names that Payment Hub EE has for it.

@@ -2634,7 +2634,7 @@ paths:
     get:
       operationId: listRequests
       tags: [payment-hub-ee]
-      summary: "Requests to pay"
+      summary: "Requests to pay, and collections"
       parameters:
         - {name: page, in: query, schema: {type: integer}, description: "from 0"}
         - {name: size, in: query, schema: {type: integer}, description: "rows of a page, 1 to 1000"}
@@ -2645,7 +2645,7 @@ paths:
         - {name: payeeDfspId, in: query, schema: {type: string}, description: "the payee's DFSP"}
         - {name: transactionId, in: query, schema: {type: string}, description: "id"}
         - {name: status, in: query, schema: {type: string}, description: "COMPLETED, FAILED, IN_PROGRESS or UNKNOWN"}
-        - {name: state, in: query, schema: {type: string}, description: "of a request to pay: RECEIVED, IN_PROGRESS, ACCEPTED or REJECTED"}
+        - {name: state, in: query, schema: {type: string}, description: "of a request to pay: RECEIVED, IN_PROGRESS, ACCEPTED, REJECTED, FAILED or UNKNOWN"}
         - {name: startFrom, in: query, schema: {type: string}, description: "yyyy-MM-dd HH:mm:ss in UTC"}
         - {name: startTo, in: query, schema: {type: string}, description: "yyyy-MM-dd HH:mm:ss in UTC"}
         - {name: direction, in: query, schema: {type: string}, description: "OUTGOING or INCOMING"}
@@ -2676,7 +2676,7 @@ paths:
         - {name: sortedOrder, in: query, schema: {type: string}, description: "ignored"}
         - {name: startFrom, in: query, schema: {type: string}, description: "yyyy-MM-dd HH:mm:ss in UTC"}
         - {name: startTo, in: query, schema: {type: string}, description: "yyyy-MM-dd HH:mm:ss in UTC"}
-        - {name: state, in: query, schema: {type: string}, description: "RECEIVED, IN_PROGRESS, ACCEPTED or REJECTED"}
+        - {name: state, in: query, schema: {type: string}, description: "RECEIVED, IN_PROGRESS, ACCEPTED, REJECTED, FAILED or UNKNOWN"}
         - {$ref: "#/components/parameters/Tenant"}
       requestBody:
         required: true

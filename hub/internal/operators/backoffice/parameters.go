@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/payhub/payhub/hub/internal/operators/action"
 	"github.com/payhub/payhub/internal/ops"
@@ -18,6 +19,8 @@ const maxParameter = 256
 type parameters struct {
 	url.Values
 	page ops.Page
+	// zone is that of a time without one. Nil is UTC.
+	zone *time.Location
 }
 
 // parameters reads the query of a request for a list. A parameter that is not known is refused: a misspelt filter must not
@@ -48,6 +51,9 @@ func (r *request) query(known ...string) (q parameters, err error) {
 
 func checkQuery(r *request, values url.Values, known ...string) (q parameters, err error) {
 	q.Values = values
+	if r.dialect != nil {
+		q.zone = r.dialect.Zone
+	}
 	if isCSVExport(r.Request) {
 		if _, err := q.flag(bomParameter); err != nil {
 			return q, err
@@ -61,7 +67,7 @@ func checkQuery(r *request, values url.Values, known ...string) (q parameters, e
 			return q, wrong("unknown parameter %q", action.Short(name))
 		case !slices.Contains(known, name):
 			return q, wrong("unknown parameter %q; the parameters are %s", action.Short(name), strings.Join(known, ", "))
-		case len(values) > 1:
+		case len(values) > 1 && name != "page" && name != "size": // Payment Hub EE reads the first of these.
 			return q, wrong("%s is given more than once", name)
 		case !action.Printable(values[0], maxParameter):
 			return q, wrong("%s must be printable text of at most %d bytes", name, maxParameter)

@@ -108,7 +108,7 @@ func pheeStatus(words map[string][]string, state string) string {
 }
 
 // pheeTransferOf writes a payment as its tenant sees it.
-func pheeTransferOf(t *ops.Transfer, tenant string) pheeTransfer {
+func (r *request) pheeTransferOf(t *ops.Transfer, tenant string) pheeTransfer {
 	d := &t.Details
 	out := pheeTransfer{
 		WorkflowInstanceKey: t.InstanceKey, TransactionID: t.TransactionID, StartedAt: pheeTime(t.StartedAt), CompletedAt: pheeTime(t.CompletedAt()),
@@ -122,6 +122,9 @@ func pheeTransferOf(t *ops.Transfer, tenant string) pheeTransfer {
 	}
 	if t.Reason != "" {
 		out.ErrorInformation = &pheeError{d.Code, t.Reason}
+		if r.dialect != nil && d.Code != "" {
+			out.ErrorInformation.Code = channelCode(t)
+		}
 	}
 	return out
 }

@@ -1,7 +1,6 @@
 package backoffice
 
 import (
-	"context"
 	"encoding/csv"
 	"encoding/json"
 	"io"
@@ -16,7 +15,7 @@ import (
 	"github.com/payhub/payhub/internal/ops"
 )
 
-// pheeRequest is a request to pay with the field names of Payment Hub EE.
+// pheeRequest is a request to pay, or a collection, with the field names of Payment Hub EE.
 type pheeRequest struct {
 	WorkflowInstanceKey int64   `json:"workflowInstanceKey,string"`
 	TransactionID       string  `json:"transactionId"`
@@ -37,20 +36,26 @@ type pheeRequest struct {
 	pheePayer
 }
 
-// pheeRequestStates are Payment Hub EE's words for the states of requests to pay.
+// pheeRequestStates are Payment Hub EE's words for the states of requests to pay and of collections.
 var pheeRequestStates = map[string][]string{
 	"RECEIVED":    {string(contract.RequestReceived)},
-	"IN_PROGRESS": {string(contract.RequestPending)},
-	"ACCEPTED":    {string(contract.RequestAccepted)},
+	"IN_PROGRESS": {string(contract.RequestPending), string(contract.Reserved)},
+	"ACCEPTED":    {string(contract.RequestAccepted), string(contract.Committed)},
 	"REJECTED":    {string(contract.RequestRejected)},
+	"FAILED":      {string(contract.Aborted)},
+	"UNKNOWN":     {string(contract.InDoubt)},
 }
 
-func pheeRequestOf(t *ops.Transfer, tenant string) pheeRequest {
-	common, d := pheeTransferOf(t, tenant), &t.Details
+func (r *request) pheeRequestOf(t *ops.Transfer, tenant string) pheeRequest {
+	common, d := r.pheeTransferOf(t, tenant), &t.Details
+	externalID := t.ClientRef
+	if !t.Request && d.Summary != nil {
+		externalID = d.Summary.Receipt
+	}
 	return pheeRequest{
 		WorkflowInstanceKey: t.InstanceKey, TransactionID: t.TransactionID, StartedAt: common.StartedAt, CompletedAt: common.CompletedAt,
 		State: pheeStatus(pheeRequestStates, t.State), Amount: t.Amount, Currency: t.Currency, Direction: common.Direction,
-		AuthType: d.AuthType, InitiatorType: d.InitiatorType, Scenario: d.Scenario, ExternalID: t.ClientRef, ClientCorrelationID: t.CorrelationID,
+		AuthType: d.AuthType, InitiatorType: d.InitiatorType, Scenario: d.Scenario, ExternalID: externalID, ClientCorrelationID: t.CorrelationID,
 		ErrorInformation: t.Reason, pheePayee: common.pheePayee, pheePayer: common.pheePayer,
 	}
 }
@@ -62,11 +67,12 @@ func (a *pheeAPI) pheeRequests(r *request) (any, error) {
 		return nil, err
 	}
 	q.filter.Requests = true
-	list, err := a.store.Transfers(r.Context(), q.filter, q.page)
+	q.filter.Reference, q.filter.ClientRef = q.filter.ClientRef, "" // externalId may be a receipt
+	list, err := a.listPage(r, q)
 	if err != nil {
 		return nil, err
 	}
-	return pheePageOf(list, q.number, q.size, func(t *ops.Transfer) pheeRequest { return pheeRequestOf(t, q.tenant) }), nil
+	return pheePageOf(list, q.number, q.size, func(t *ops.Transfer) pheeRequest { return r.pheeRequestOf(t, q.tenant) }), nil
 }
 
 // exportRequests serves POST /api/v1/transactionRequests?command=export: requests to pay that fit any of some ids, as CSV. The
@@ -101,7 +107,7 @@ func (a *pheeAPI) exportRequests(r *request) (any, error) {
 	if len(all) == 0 {
 		return nil, refuse(http.StatusNotFound, "see GET /api/v1/transactionRequests", "no request to pay matches")
 	}
-	return document{csvType, func(w io.Writer) error { return a.writeRequests(r.Context(), w, all, tenant) }}, nil
+	return document{csvType, func(w io.Writer) error { return a.writeRequests(r, w, all, tenant) }}, nil
 }
 
 // requestsBy finds requests by the ids of a body.
@@ -119,7 +125,7 @@ func (a *pheeAPI) requestsBy(r *request, base ops.TransferFilter, body map[strin
 			case "payeeid":
 				f.PayeeID = id
 			case "externalid":
-				f.ClientRef = id
+				f.Reference = id
 			case "clientcorrelationid":
 				f.CorrelationID = id
 			case "state":
@@ -163,15 +169,15 @@ func (a *pheeAPI) requestsBy(r *request, base ops.TransferFilter, body map[strin
 	return all, err
 }
 
-func (a *pheeAPI) writeRequests(ctx context.Context, w io.Writer, all []ops.Transfer, tenant string) error {
+func (a *pheeAPI) writeRequests(r *request, w io.Writer, all []ops.Transfer, tenant string) error {
 	out := csv.NewWriter(w)
 	rows := [][]string{{
 		"workflowInstanceKey", "transactionId", "startedAt", "completedAt", "state", "payeeDfspId", "payeePartyId", "payeePartyIdType", "payerDfspId", "payerPartyId",
 		"payerPartyIdType", "amount", "currency", "direction", "externalId", "clientCorrelationId", "errorInformation",
 	}}
 	for i := range all {
-		t := pheeRequestOf(&all[i], tenant)
-		rows = append(rows, a.harmless(ctx, rows[0], []string{
+		t := r.pheeRequestOf(&all[i], tenant)
+		rows = append(rows, a.harmless(r.Context(), rows[0], []string{
 			strconv.FormatInt(t.WorkflowInstanceKey, 10), t.TransactionID, timeOf(all[i].StartedAt), timeOf(all[i].EndedAt), t.State,
 			t.pheePayee.DFSP, t.pheePayee.ID, t.pheePayee.Type, t.pheePayer.DFSP, t.pheePayer.ID, t.pheePayer.Type, t.Amount, t.Currency, t.Direction,
 			t.ExternalID, t.ClientCorrelationID, t.ErrorInformation,

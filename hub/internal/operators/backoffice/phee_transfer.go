@@ -42,7 +42,7 @@ func (a *pheeAPI) pheeTransferDetail(r *request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	shown := pheeTransferOf(&t, cmp.Or(t.Tenant, t.PayeeTenant))
+	shown := r.pheeTransferOf(&t, cmp.Or(t.Tenant, t.PayeeTenant))
 	d.Transfer = &shown
 	return d, nil
 }
@@ -53,7 +53,7 @@ func (a *pheeAPI) pheeRequestDetail(r *request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	shown := pheeRequestOf(&t, t.Tenant)
+	shown := r.pheeRequestOf(&t, t.Tenant)
 	d.Request = &shown
 	return d, nil
 }

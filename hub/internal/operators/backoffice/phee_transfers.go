@@ -1,15 +1,18 @@
 package backoffice
 
 import (
+	"context"
 	"net/http"
 
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/internal/ops"
 )
 
 // pheeAPI serves payments in the form of Payment Hub EE's operations-app.
 type pheeAPI struct {
 	maskers
-	store *ops.Store
+	store   *ops.Store
+	tenants *tenant.Directory // nil on a node without tenants
 }
 
 // pheeTransfers serves GET /api/v1/transfers in the form of Payment Hub EE's operations-app.
@@ -18,11 +21,11 @@ func (a *pheeAPI) pheeTransfers(r *request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	list, err := a.store.Transfers(r.Context(), q.filter, q.page)
+	list, err := a.listPage(r, q)
 	if err != nil {
 		return nil, err
 	}
-	return pheePageOf(list, q.number, q.size, func(t *ops.Transfer) pheeTransfer { return pheeTransferOf(t, q.tenant) }), nil
+	return pheePageOf(list, q.number, q.size, func(t *ops.Transfer) pheeTransfer { return r.pheeTransferOf(t, q.tenant) }), nil
 }
 
 // statusCheck is the body of POST /api/v1/transfers: callers' own ids of payments, or who was paid.
@@ -54,8 +57,8 @@ func (a *pheeAPI) checkTransfers(r *request) (any, error) {
 		return nil, refuse(http.StatusUnprocessableEntity, "split the request", "the request has more than %d ids", mostChecked)
 	}
 	var filters []ops.TransferFilter
-	for _, id := range body.RequestIDs {
-		filters = append(filters, ops.TransferFilter{AnyTenant: tenant, Reference: id})
+	for _, id := range body.RequestIDs { // Payment Hub EE stores an id with its quotes, so its callers send them.
+		filters = append(filters, ops.TransferFilter{AnyTenant: tenant, Reference: textOf([]byte(id))})
 	}
 	for _, id := range body.PayeeIDs {
 		filters = append(filters, ops.TransferFilter{AnyTenant: tenant, PayeeID: id})
@@ -65,7 +68,7 @@ func (a *pheeAPI) checkTransfers(r *request) (any, error) {
 		return nil, err
 	}
 	list := ops.List[ops.Transfer]{Items: all, Total: int64(len(all))}
-	return pheePageOf(list, 0, max(1, len(all)), func(t *ops.Transfer) pheeTransfer { return pheeTransferOf(t, tenant) }), nil
+	return pheePageOf(list, 0, max(1, len(all)), func(t *ops.Transfer) pheeTransfer { return r.pheeTransferOf(t, tenant) }), nil
 }
 
 // mostUnited bounds the payments that one id or state finds.
@@ -73,9 +76,11 @@ const mostUnited = 1000
 
 // unite gives what any of some filters finds, each payment once. isCut is true if a filter has more than mostUnited.
 func (a *pheeAPI) unite(r *request, filters []ops.TransferFilter) (all []ops.Transfer, isCut bool, err error) {
+	lag, cancel := context.WithTimeout(r.Context(), storeLag)
+	defer cancel()
 	seen := map[int64]bool{}
 	for _, f := range filters {
-		found, err := a.store.Transfers(r.Context(), f, ops.Page{Limit: mostUnited})
+		found, err := a.list(r, f, ops.Page{Limit: mostUnited}, lag.Done())
 		if err != nil {
 			return nil, false, err
 		}

@@ -3,6 +3,8 @@ package backoffice
 import (
 	"net/http"
 	"slices"
+
+	"github.com/payhub/payhub/internal/phee/dialect"
 )
 
 // route is one endpoint of the API. Its permission is that of its rule in [auth.HTTPRules].
@@ -17,6 +19,8 @@ type request struct {
 	actor   string
 	granted Permission // what the gate has allowed
 	body    []byte     // as read
+	// dialect is set on the routes of Payment Hub EE, if the caller names a tenant that keeps its forms.
+	dialect *dialect.Settings
 }
 
 // subjects are the parts of the API that read. Each has only the dependencies that it needs, and no state of its own.
@@ -36,7 +40,7 @@ type subjects struct {
 
 func (a *API) subjects() (s subjects) {
 	k := a.kinds
-	s.phee = &pheeAPI{store: a.store, maskers: a.maskers}
+	s.phee = &pheeAPI{store: a.store, maskers: a.maskers, tenants: k.places.Tenants}
 	s.inbox = &inboxAPI{store: a.store}
 	s.transfers = &transferAPI{store: a.store, engine: a.engine, log: a.log, maskers: a.maskers, phee: s.phee}
 	s.transfers.payments, s.transfers.rails = k.payments, k.places.Rails
@@ -170,22 +174,22 @@ func (a *API) routesOf(actions []actionRoute) (routes []route) {
 // paymentHubEE are the endpoints that only Payment Hub EE's operations-app has. GET /api/v1/transfers speaks its form too.
 func paymentHubEE(s subjects) []route {
 	return []route{
-		{"POST /api/v1/transfers", s.phee.checkTransfers},
-		{"GET /api/v1/transfer/{workflowInstanceKey}", s.phee.pheeTransferDetail},
-		{"GET /api/v1/transactionRequests", s.phee.pheeRequests},
-		{"POST /api/v1/transactionRequests", s.phee.exportRequests},
-		{"GET /api/v1/transactionRequest/{workflowInstanceKey}", s.phee.pheeRequestDetail},
+		{"POST /api/v1/transfers", s.phee.inDialect(s.phee.checkTransfers)},
+		{"GET /api/v1/transfer/{workflowInstanceKey}", s.phee.inDialect(s.phee.pheeTransferDetail)},
+		{"GET /api/v1/transactionRequests", s.phee.inDialect(s.phee.pheeRequests)},
+		{"POST /api/v1/transactionRequests", s.phee.inDialect(s.phee.exportRequests)},
+		{"GET /api/v1/transactionRequest/{workflowInstanceKey}", s.phee.inDialect(s.phee.pheeRequestDetail)},
 		{"GET /api/v1/variables", businessKeys(s.phee, s.phee.pheeVariables)},
 		{"GET /api/v1/variables/{transactionId}", s.phee.variablesOf},
 		{"GET /api/v1/tasks", businessKeys(s.phee, s.phee.pheeTasks)},
-		{"GET /api/v1/batches", s.batches.listBatches},
-		{"GET /api/v1/batches/{batchId}", s.batches.showBatch},
-		{"GET /api/v1/batches/{batchId}/subBatches/{subBatchId}", s.batches.showSubBatch},
+		{"GET /api/v1/batches", s.phee.inDialect(s.batches.listBatches)},
+		{"GET /api/v1/batches/{batchId}", s.phee.inDialect(s.batches.showBatch)},
+		{"GET /api/v1/batches/{batchId}/subBatches/{subBatchId}", s.phee.inDialect(s.batches.showSubBatch)},
 		{"GET /api/v1/batches/{batchId}/result.csv", s.batches.downloadBatch},
-		{"GET /api/v1/batch", s.batches.showBatch},
-		{"GET /api/v1/batch/{batchId}", s.batches.showBatch},
-		{"GET /api/v1/batch/detail", s.batches.batchPayments},
-		{"GET /api/v1/batch/transactions", s.batches.batchPayments},
+		{"GET /api/v1/batch", s.phee.inDialect(s.batches.showBatch)},
+		{"GET /api/v1/batch/{batchId}", s.phee.inDialect(s.batches.showBatch)},
+		{"GET /api/v1/batch/detail", s.phee.inDialect(s.batches.batchPayments)},
+		{"GET /api/v1/batch/transactions", s.phee.inDialect(s.batches.batchPayments)},
 	}
 }
 

@@ -1,6 +1,7 @@
 package backoffice
 
 import (
+	"cmp"
 	"log/slog"
 	"net/url"
 	"strconv"
@@ -34,7 +35,7 @@ type transferAPI struct {
 // EE's operations-app, and gets an answer in that form.
 func (a *transferAPI) listTransfers(r *request) (any, error) {
 	if asked, err := url.ParseQuery(r.URL.RawQuery); err == nil && (asked.Has("page") || asked.Has("size")) {
-		return a.phee.pheeTransfers(r)
+		return a.phee.inDialect(a.phee.pheeTransfers)(r)
 	}
 	q, err := r.parameters(transferParameters...)
 	if err != nil {
@@ -98,7 +99,7 @@ func (q parameters) time(name string) (int64, error) {
 		return 0, nil
 	}
 	for _, form := range timeForms {
-		if t, err := time.Parse(form, text); err == nil {
+		if t, err := time.ParseInLocation(form, text, cmp.Or(q.zone, time.UTC)); err == nil {
 			return t.UnixMilli(), nil
 		}
 	}

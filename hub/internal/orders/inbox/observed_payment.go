@@ -56,6 +56,7 @@ func Obstacle(action contract.InboxAction, m contract.Inbound, payment sdk.Insta
 
 // standingOf reads a payment and its variables, named by contract.NameIncoming. What a flow keeps in another shape counts as not set.
 func standingOf(p *observer.Payment, variables map[string]json.RawMessage) standing {
+	p.RestoreTerms(variables)
 	s := standing{Steps: p.Steps(), State: p.Status().State, Decision: p.Decision.Decision}
 	text, _ := json.Marshal(variables)
 	_ = json.Unmarshal(text, &s)

@@ -20,6 +20,10 @@ type Channel struct {
 	GSMA          *GSMA
 	// OwnBankCode is the field of a bank code that is left out of the instruction because of its form, or empty.
 	OwnBankCode Field
+	// Dialect has the variables that Payment Hub EE's connectors expect instead of the hub's, or besides them.
+	Dialect map[string]any
+	// Paybill is true if the payer is paying at a provider, which will confirm that to the flow.
+	Paybill bool
 }
 
 // Datum is a value of the caller's own.

@@ -63,7 +63,7 @@ func (s *Service) route(o Order, id string) (Request, error) {
 	default:
 		err = s.routeTransfer(o, &r)
 	}
-	r.Once.Variables = o.variables(r, s.Now())
+	r.Once.Variables = o.inDialect(r, o.variables(r, s.Now()))
 	return r, cmp.Or(err,
 		CheckCallingCode(o.Tenant, r.Terms.PayerRail, FieldPayerID, o.Payer).Err(),
 		CheckCallingCode(o.Tenant, r.Terms.PayeeRail, FieldPayeeID, o.Payee).Err(),
@@ -177,7 +177,7 @@ func routeCollection(o Order, r *Request) (err error) {
 	if o.Tenant.HasRail(o.collectsOn()) {
 		r.Terms.PayerRail = o.collectsOn()
 	} else {
-		purpose, r.Observed = tenant.PurposeCollection, &Observed{}
+		purpose, r.Observed = tenant.PurposeCollection, &Observed{Collection: true}
 	}
 	r.Once.ProcessID, err = FlowFor(o.Tenant, purpose, "{scheme}", o.Via, "{ams}", o.Channel.AccountSystem)
 	if err != nil && len(o.Tenant.Rails) > 0 {

@@ -40,7 +40,7 @@ func (s *Service) routeGSMA(o Order, r *Request) error {
 		return err
 	}
 	r.Once.ProcessID, r.Once.BodyHash = flow, o.hash(institution)
-	r.Terms.PayeeTenant, r.Counterparty, r.Observed = institution, institution, &Observed{}
+	r.Terms.PayeeTenant, r.Counterparty, r.Observed = institution, institution, &Observed{Paybill: o.Channel.Paybill}
 	return noFlow
 }
 

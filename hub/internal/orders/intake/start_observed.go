@@ -20,6 +20,10 @@ type Observed struct {
 	PayerCurrency              string
 	FeesOnTop                  bool
 	PayerAccount, PayeeAccount string
+	// Collection and Paybill are those of [observer.Declared].
+	Collection, Paybill bool
+
+	declared *observer.Declared
 }
 
 func (l Observed) terms(t payment.Terms) observer.Terms {
@@ -27,6 +31,7 @@ func (l Observed) terms(t payment.Terms) observer.Terms {
 		TransactionID: t.TransactionID, Tenant: t.Tenant, PayeeTenant: t.PayeeTenant, Payer: t.Payer, Payee: t.Payee, Amount: t.Amount,
 		CorrelationID: t.CorrelationID, RefundOf: t.RefundOf, CreatedBy: t.CreatedBy, CheckPostings: true,
 		PayerCurrency: l.PayerCurrency, FeesOnTop: l.FeesOnTop, PayerAccount: l.PayerAccount, PayeeAccount: l.PayeeAccount,
+		Declared: l.declared,
 	}
 }
 
