@@ -14,6 +14,8 @@ type Grant struct {
 	Actions []Action
 	// Tenants and JobTypes limit the grant unless they are empty. A job type that ends in * is a prefix.
 	Tenants, JobTypes []string
+	// Messages and Processes limit it to publishing or starting those with exactly these names, unless they are empty.
+	Messages, Processes []string
 	// Supervised marks a user's grant, whose engine commands are audited and subject to maker-checker.
 	Supervised bool
 }
@@ -43,7 +45,8 @@ type Subject struct {
 
 // Resource is what an action is performed on. The zero value is the whole installation.
 type Resource struct {
-	Tenant, JobType string
+	Tenant, JobType  string
+	Message, Process string
 	// AnyTenant and AnyJobType ask whether the action is allowed for at least one. The caller must then narrow the request itself.
 	AnyTenant, AnyJobType bool
 }
@@ -51,6 +54,8 @@ type Resource struct {
 func (g Grant) covers(a Action, r Resource) bool {
 	return slices.Contains(g.Actions, a) &&
 		(len(g.Tenants) == 0 || r.AnyTenant || slices.Contains(g.Tenants, r.Tenant)) &&
+		(len(g.Messages) == 0 || slices.Contains(g.Messages, r.Message)) &&
+		(len(g.Processes) == 0 || slices.Contains(g.Processes, r.Process)) &&
 		(len(g.JobTypes) == 0 || r.AnyJobType || slices.ContainsFunc(g.JobTypes, func(p string) bool { return matches(p, r.JobType) }))
 }
 
@@ -73,6 +78,10 @@ func (s *Subject) Check(a Action, r Resource) error {
 		return fmt.Errorf("%q lacks the permission %q, which needs %s", s.Name, a, a.needs())
 	case r.JobType != "":
 		return fmt.Errorf("%q lacks the permission %q for the job type %.100q", s.Name, a, r.JobType)
+	case r.Message != "":
+		return fmt.Errorf("%q lacks the permission %q for the message %.100q", s.Name, a, r.Message)
+	case r.Process != "":
+		return fmt.Errorf("%q lacks the permission %q for the process %.100q", s.Name, a, r.Process)
 	case r.Tenant != "":
 		return fmt.Errorf("%q lacks the permission %q for the tenant %.100q", s.Name, a, r.Tenant)
 	}

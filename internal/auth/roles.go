@@ -1,6 +1,7 @@
 package auth
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -107,6 +108,9 @@ type Assignment struct {
 	JobTypes []string `json:"jobTypes,omitempty"`
 	Accounts []string `json:"accounts,omitempty"`
 	ReadOnly bool     `json:"readOnly,omitempty"`
+	// Messages and Processes are what a worker with JobTypes may also publish and start.
+	Messages  []string `json:"messages,omitempty"`
+	Processes []string `json:"processes,omitempty"`
 }
 
 // Validate rejects an unknown role, and a limit that would leave the role without any use.
@@ -128,7 +132,7 @@ func (a Assignment) Validate() error {
 	case slices.ContainsFunc(a.JobTypes, func(t string) bool { return strings.Contains(t, "\n") }):
 		return fmt.Errorf("the role %s has a job type with a line break", a.Role)
 	}
-	return a.validateAccounts()
+	return cmp.Or(a.validateListed(), a.validateAccounts())
 }
 
 // NewSubject returns a subject with some roles. A console session is a user's, so it gets no program's role.
@@ -143,6 +147,7 @@ func NewSubject(name, via string, assignments ...Assignment) *Subject {
 		s.Accounts = append(s.Accounts, a.Accounts...)
 		s.ReadOnly = s.ReadOnly || a.ReadOnly
 		s.Grants, s.Roles = append(s.Grants, g), append(s.Roles, a.Role)
+		s.Grants = append(s.Grants, a.listedGrants()...)
 	}
 	slices.Sort(s.Roles)
 	s.Roles = slices.Compact(s.Roles)

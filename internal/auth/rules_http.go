@@ -219,6 +219,7 @@ var HTTPRules = map[string]Rule{
 	"GET /api/v1/batches/{id}/failed-rows":       byTenant(ReadPayments),
 	"GET /api/v1/batches/{id}/preview":           byTenant(Read),
 	"POST /api/v1/batches":                       byTenant(Money),
+	"POST /api/v1/imports/{tenant}":              whole(Money),
 	"POST /api/v1/batches/{id}/retry":            byTenant(Money),
 	"POST /api/v1/batches/{id}/approve":          byTenant(Money),
 	"POST /api/v1/batches/{id}/approve-new-rows": byTenant(Money),

@@ -26,4 +26,6 @@ type RoleBinding struct {
 	Tenants      []string `koanf:"tenants"`
 	JobTypes     []string `koanf:"jobTypes"`
 	MemberOf     []string `koanf:"memberOf"`
+	Messages     []string `koanf:"messages"`
+	Processes    []string `koanf:"processes"`
 }

@@ -81,7 +81,7 @@ var settings = []Setting{
 	{"gateway.security.engine", "common names of certificates that have the roles worker and deployer", texts, []string{}},
 	{
 		"gateway.security.roles",
-		"role assignments, a list of {role, groups, certificates, memberOf, tenants, jobTypes}; all else is denied", objects,
+		"role assignments, a list of {role, groups, certificates, memberOf, tenants, jobTypes, messages, processes}; all else is denied", objects,
 		[]any{},
 	},
 	{"gateway.security.apiKeys", "file of hashed API keys, which payhub apikey writes; reloaded when it changes", text, ""},

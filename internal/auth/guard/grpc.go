@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/tls"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -18,6 +19,7 @@ import (
 
 	"github.com/payhub/payhub/engine/enginepb"
 	"github.com/payhub/payhub/engine/gateway"
+	"github.com/payhub/payhub/engine/gatewaypb"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/auth"
 )
@@ -141,6 +143,9 @@ func (g *Guard) admit(ctx context.Context, method string) (*auth.Subject, error)
 // authorize applies the rule of an RPC to a request.
 func (g *Guard) authorize(ctx context.Context, s *auth.Subject, method string, request any) error {
 	err := check(s, method, request)
+	if len(metadata.ValueFromIncomingContext(ctx, auth.LimitedKey)) > 0 && !s.IsLimitedWorker() {
+		err = fmt.Errorf("%q is too wide for a sidecar, which needs the role worker alone, limited to some job types", s.Name)
+	}
 	if err == nil && mustNameMoneyJobs(s) {
 		err = g.checkMoneyJobs(s, request)
 	}
@@ -162,12 +167,9 @@ func (g *Guard) deny(ctx context.Context, s *auth.Subject, method string, err er
 }
 
 func check(s *auth.Subject, method string, request any) error {
-	rule, ok := ruleOf(method)
+	rule, ok := ruleFor(method, request)
 	if !ok {
 		return errors.New(method + " has no access rule")
-	}
-	if jobs, ok := request.(interface{ GetType() string }); ok && rule.Action == auth.TakeJobs && jobs.GetType() != "" {
-		rule.Resource = auth.Resource{JobType: jobs.GetType()}
 	}
 	if err := s.Check(rule.Action, rule.Resource); err != nil {
 		return err
@@ -181,6 +183,24 @@ func check(s *auth.Subject, method string, request any) error {
 		return s.Check(reservedMessages[published.GetName()], auth.Resource{})
 	}
 	return nil
+}
+
+// ruleFor returns the rule of an RPC, with the job type, the message or the process that a request names.
+func ruleFor(method string, request any) (auth.Rule, bool) {
+	rule, ok := ruleOf(method)
+	switch r := request.(type) {
+	case *gatewaypb.PublishMessageRequest:
+		rule.Resource.Message = r.GetName()
+	case *gatewaypb.CreateProcessInstanceRequest:
+		if r.GetProcessDefinitionKey() <= 0 { // A key wins over the id.
+			rule.Resource.Process = r.GetBpmnProcessId()
+		}
+	case interface{ GetType() string }:
+		if rule.Action == auth.TakeJobs && r.GetType() != "" {
+			rule.Resource = auth.Resource{JobType: r.GetType()}
+		}
+	}
+	return rule, ok
 }
 
 func ruleOf(method string) (auth.Rule, bool) {
@@ -200,7 +220,10 @@ func (g *Guard) call(ctx context.Context, s *auth.Subject, method string, reques
 	if err != nil {
 		return nil, g.deny(ctx, s, method, err)
 	}
-	rule, _ := ruleOf(method)
+	rule, _ := ruleFor(method, request)
+	if flow != "" { // The payment names its creator.
+		ctx = auth.NewContext(ctx, auth.Access{Subject: s, Action: rule.Action})
+	}
 	supervised := slices.Contains(commands, rule.Action) && s.Supervised(rule.Action, rule.Resource)
 	if mustNameMoneyJobs(s) && maySkipApproval(rule.Action, request) {
 		supervised = true

@@ -18,8 +18,8 @@ type Start struct {
 	Event         string
 	Conditional   bool
 	Variables     string
-	// ByChannel is true if the caller may start the tenants' payment flows.
-	ByChannel bool
+	// ByChannel is true if the caller may start the process as a payment, and IsListed if only because its processes name it.
+	ByChannel, IsListed bool
 }
 
 // StartCheck reports whether a start is a payment. An error denies it.
@@ -75,7 +75,11 @@ func (g *Guard) paymentFlow(ctx context.Context, s *auth.Subject, request any) (
 		if one.ProcessID == "" && one.DefinitionKey <= 0 && one.Event == "" && !one.Conditional {
 			continue // The gateway rejects it, and names the missing field.
 		}
-		one.ByChannel = s.May(auth.StartPayments, auth.Resource{})
+		if published, ok := request.(*gatewaypb.PublishMessageRequest); ok && s.ListsMessage(published.GetName()) {
+			continue // The check needs the operations store, and a provider's callback must not be lost while that is down.
+		}
+		one.ByChannel = s.May(auth.StartPayments, auth.Resource{Process: one.ProcessID})
+		one.IsListed = one.ByChannel && !s.May(auth.StartPayments, auth.Resource{})
 		payment, err := (*check)(ctx, one)
 		if err != nil {
 			return "", err

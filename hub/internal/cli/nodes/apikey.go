@@ -142,6 +142,8 @@ func (f *keyFile) createCommand() *cobra.Command {
 	c.Flags().StringSliceVar(&assignment.Accounts, "account", nil, "accounts that the key is limited to, such as MSISDN/27710101999")
 	c.Flags().BoolVar(&assignment.ReadOnly, "read-only", false, "let a payment client's key change nothing")
 	c.Flags().StringSliceVar(&assignment.JobTypes, "job-type", nil, "job types that a worker's key is limited to")
+	c.Flags().StringSliceVar(&assignment.Messages, "message", nil, "messages that a key with --job-type may publish")
+	c.Flags().StringSliceVar(&assignment.Processes, "process", nil, "tenants' flows that a key with --job-type may start")
 	c.Flags().DurationVar(&lifetime, "expires", keyLifetime, "lifetime of the key")
 	c.Flags().StringVar(&f.owner, "owner", "", "name or subject (sub) of the user who holds the key, and so cannot approve what it requests")
 	return f.orAtHub(c, func(k hubKey) error {
@@ -238,7 +240,7 @@ func (f *keyFile) listCommand() *cobra.Command {
 			return f.app.Print(keys, func(w io.Writer) {
 				var rows [][]string
 				for _, k := range keys {
-					limits := strings.Join(slices.Concat(k.Tenants, k.Accounts, k.JobTypes), ",")
+					limits := strings.Join(slices.Concat(k.Tenants, k.Accounts, k.JobTypes, k.Messages, k.Processes), ",")
 					if k.ReadOnly {
 						limits += ",read-only"
 					}

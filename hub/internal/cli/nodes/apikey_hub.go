@@ -42,7 +42,7 @@ func (f *keyFile) orAtHub(c *cobra.Command, change func(hubKey) error) *cobra.Co
 			}
 			return inFile(c, args)
 		}
-		if err := rejectFlags(c, "without --file", "role", "job-type", "owner"); err != nil {
+		if err := rejectFlags(c, "without --file", "role", "job-type", "message", "process", "owner"); err != nil {
 			return err
 		}
 		if len(tenants) != 1 {

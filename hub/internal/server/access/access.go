@@ -92,7 +92,7 @@ func policy(c *config.Config) (*auth.Policy, error) {
 	}
 	for i, r := range s.Roles {
 		b := auth.Binding{Assignment: auth.Assignment{Role: auth.Role(r.Role), Tenants: r.Tenants, JobTypes: r.JobTypes}, Certificates: r.Certificates, Groups: r.Groups}
-		b.MemberOf = r.MemberOf
+		b.MemberOf, b.Messages, b.Processes = r.MemberOf, r.Messages, r.Processes
 		err := b.Validate()
 		if err == nil && len(b.MemberOf) > 0 && len(b.Certificates) == 0 {
 			err = errors.New("memberOf applies only to certificates, and it names none")

@@ -49,6 +49,9 @@ func grants(roles []config.RoleBinding) (lines []string) {
 		if len(r.JobTypes) > 0 {
 			role += fmt.Sprintf(" for the job types %q", r.JobTypes)
 		}
+		if len(r.Messages)+len(r.Processes) > 0 {
+			role += fmt.Sprintf(" with the messages %q and the processes %q", r.Messages, r.Processes)
+		}
 		if len(r.MemberOf) > 0 {
 			role += fmt.Sprintf(" as a member of %q", r.MemberOf)
 		}
