@@ -18,6 +18,11 @@ func (s *Server) CreateProcessInstance(ctx context.Context, request *gatewaypb.C
 	if err != nil {
 		return nil, err
 	}
+	if divert := s.config.DivertStart; divert != nil {
+		if response, err := divert(ctx, request, false); response != nil || err != nil {
+			return response, err
+		}
+	}
 	command := record.NewCommand(-1, record.ProcessInstanceCreationCreate, creation)
 	command.OperationReference = request.GetOperationReference()
 	answer, err := s.submitAnywhere(ctx, command, s.config.RequestTimeout)

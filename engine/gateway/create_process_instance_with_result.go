@@ -14,6 +14,9 @@ import (
 // instance goes on; only the waiting ends.
 func (s *Server) CreateProcessInstanceWithResult(ctx context.Context, request *gatewaypb.CreateProcessInstanceWithResultRequest) (*gatewaypb.CreateProcessInstanceWithResultResponse, error) {
 	creation, err := processInstanceCreation("CreateProcessInstanceWithResult", request.GetRequest())
+	if divert := s.config.DivertStart; divert != nil && err == nil {
+		_, err = divert(ctx, request.GetRequest(), true)
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -55,6 +55,11 @@ type Config struct {
 	CheckWorker func(ctx context.Context, jobType string) error
 	// BeforeRestoreLookup may delay or fail a lookup in record.RestoreAPI. The caller gets its error as UNAVAILABLE. It may be nil.
 	BeforeRestoreLookup func(ctx context.Context) error
+	// DivertStart may reject a client's start of an instance, or serve it in the gateway's place. It returns nil and no error for any
+	// other start, and never serves one that awaits its result. It may be nil.
+	DivertStart func(
+		ctx context.Context, request *gatewaypb.CreateProcessInstanceRequest, awaitsResult bool,
+	) (*gatewaypb.CreateProcessInstanceResponse, error)
 }
 
 // Server is a gateway. Make it with New.

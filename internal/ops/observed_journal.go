@@ -42,6 +42,10 @@ func applyJournal(known map[string]json.RawMessage, entries []sdk.JournalEntry) 
 	if p.PaysByOwnTask() {
 		known[factOwnPayout] = json.RawMessage("true")
 	}
+	var amount contract.Amount
+	if readLenient(known[contract.VarAmount], &amount); amount.Value == "" && !p.Terms.Incoming { // a channel's own form
+		known[contract.VarAmount], _ = json.Marshal(p.Terms.Amount) // strings only
+	}
 	// The terms say which way the payment goes. These two variables say so only without a journal.
 	if p.Terms.Incoming {
 		delete(known, contract.VarTransactionID)

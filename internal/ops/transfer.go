@@ -35,6 +35,9 @@ type Transfer struct {
 	Payment *payment.Payment `json:"-"`
 }
 
+// IsImported reports whether the payment is one of Payment Hub EE's. It has no instance, and no row in the store.
+func (t *Transfer) IsImported() bool { return t.InstanceKey == 0 }
+
 // TransferDetails is what is known of a payment beside its head line.
 type TransferDetails struct {
 	Payer TransferParty `json:"payer"`

@@ -91,7 +91,7 @@ func (h *hub) actionRoutes() (routes []string) {
 
 func TestEveryChangeIsRecordedWithItsEffect(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		tenants := `[{id: greenbank, rails: [{id: bank, kind: simulated-bank}],
+		tenants := `[{id: greenbank, importedPayments: true, rails: [{id: bank, kind: simulated-bank}],
 			grants: [{process: waits, version: v1, payer: green-1, payees: [{type: MSISDN, id: "27713803912"}],
 			limit: {period: day, amount: "1", currency: USD}}]}, bluebank,
 			{id: redbank, rails: [{id: acme, kind: http, url: "` +
@@ -101,7 +101,7 @@ func TestEveryChangeIsRecordedWithItsEffect(t *testing.T) {
 		_, err := h.dial(sdk.WithToken(h.idp.Token("hub"))).Deploy(t.Context(), sdk.Resource{Name: "w.bpmn", Content: []byte(waitsForPassword)})
 		h.must(err)
 		e := &effects{hub: h, tenant: "greenbank"}
-		for _, send := range []func(){e.webhooks, e.payments, e.batches, e.staff, e.submissions, e.schemes} {
+		for _, send := range []func(){e.webhooks, e.payments, e.batches, e.staff, e.submissions, e.schemes, e.imports} {
 			send()
 		}
 		h.wantExported(dir, e.records...)

@@ -17,7 +17,7 @@ var commandGroups = []struct {
 	}},
 	{"Finance and audit:", []string{"audit", "break", "day", "reconcile", "statement"}},
 	{"Flow authors:", []string{"convert", "decision", "deploy", "dmn", "feel", "flow", "lint", "resource"}},
-	{"Integrators:", []string{"ams", "connector", "mojaloop", "sim"}},
+	{"Integrators:", []string{"ams", "connector", "mojaloop", "phee", "sim"}},
 	{"Engine operators:", []string{"incident", "instance", "job", "message", "signal", "timer"}},
 	{"Administrators:", []string{
 		"apikey", "backup", "chaos", "cluster", "config", "doctor", "exporter", "health", "init", "operations", "rebalance", "rotate",

@@ -15,6 +15,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/cli/kit"
 	"github.com/payhub/payhub/hub/internal/cli/nodes"
 	"github.com/payhub/payhub/hub/internal/cli/payments"
+	"github.com/payhub/payhub/hub/internal/cli/phee"
 )
 
 // execute runs one command line and gives the exit code: 0 done, 1 failed, 2 wrong usage, 3 not
@@ -108,5 +109,6 @@ func addCommands(root *cobra.Command, a *kit.App) {
 	)
 	root.AddCommand(
 		backups.AuditCommand(a), backups.BackupCommand(a), backups.OperationsCommand(a), nodes.ClusterCommand(a, chores.Commands(a)...),
+		phee.Command(a),
 	)
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/operators/action/admin"
 	"github.com/payhub/payhub/hub/internal/operators/backoffice"
+	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/internal/records/deployed"
 	"github.com/payhub/payhub/hub/internal/rules/hooks"
 	"github.com/payhub/payhub/hub/internal/server/access"
@@ -51,16 +52,20 @@ func openAccess(n *node, certificates *certificate.Source) (*access.Control, err
 }
 
 // checkDirectStarts keeps the engine's clients from starting a process that can move money. A channel may start a payment flow.
-func checkDirectStarts(a *access.Control, tenants *tenant.Directory, models *deployed.Models) {
+func (s *generations) checkDirectStarts(a *access.Control, tenants *tenant.Directory, models *deployed.Models) {
+	s.guardedTenants.Store(tenants)
 	if a.Guard == nil {
 		return
 	}
 	a.Guard.SetMoneyJobs(declaredMoneyJobs(tenants))
 	a.Guard.SetStartCheck(func(ctx context.Context, s guard.Start) (isPayment bool, err error) {
 		isPayment, err = hooks.CheckDirectStart(tenants, s.ProcessID, s.Variables)
+		isPayment = isPayment || len(intake.PaymentBinders(tenants, s.ProcessID)) > 0
 		switch isPaymentFlow := isPayment && s.ProcessID != ""; {
 		case err != nil:
 			return isPayment, err
+		case s.IsListed && len(tenants.Binders(s.ProcessID)) == 0: // It would run without a journal.
+			return isPayment, fmt.Errorf("no tenant binds the process %q: name it in the tenant's flows", s.ProcessID)
 		case isPaymentFlow && !s.ByChannel:
 			return true, fmt.Errorf("the process %q is a payment flow, which only the role channel may start: use the payment API", s.ProcessID)
 		case isPaymentFlow:

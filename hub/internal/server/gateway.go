@@ -62,14 +62,14 @@ func startGateway(p process, router gateway.Router, store *ops.Store, clock *dev
 	workers, stores := &workerBarrier{node: n}, newStoreComparison(p)
 	server, err := gateway.New(gateway.Config{
 		Router: router, Version: gatewayVersion, Options: options, CheckDeployment: checkDeployment(n, deployed.New(store)),
-		CheckWorker: workers.check, BeforeRestoreLookup: stores.await,
+		CheckWorker: workers.check, BeforeRestoreLookup: stores.await, DivertStart: n.generations.divertStart,
 	})
 	if err != nil {
 		return nil, startFailure(err)
 	}
 	// A hub reports invalid tenants, and each generation replaces these.
 	if tenants, invalid := tenantsOf(n, n.Hub.Tenants); invalid == nil && len(n.Hub.Tenants) > 0 {
-		checkDirectStarts(l.access, tenants, deployed.New(store))
+		n.generations.checkDirectStarts(l.access, tenants, deployed.New(store))
 	}
 	l.inProcess = []grpc.DialOption{
 		gateway.InProcess(server, n.telemetry.CountCall, l.access.GuardOwnCall),

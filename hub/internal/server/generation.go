@@ -12,6 +12,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/connectors/sdk/secret"
 	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/records/deployed"
 	"github.com/payhub/payhub/hub/internal/records/settings"
 	"github.com/payhub/payhub/hub/internal/server/sharedtoken"
@@ -57,6 +58,8 @@ type generations struct {
 	current atomic.Pointer[generation]
 	// behind is why the current generation may not have the latest settings; nil if it has them.
 	behind atomic.Pointer[error]
+	// guardedTenants decide which starts at the engine are payments. A gateway needs them before the first generation. It may be nil.
+	guardedTenants atomic.Pointer[tenant.Directory]
 
 	keptMu sync.Mutex
 	kept   map[any]any
@@ -196,7 +199,7 @@ func (s *generations) swap(next *generation) {
 	next.telemetry.Activate(next.TenantIDs())
 	next.listeners.access.SetTenants(next.Hub.Tenants)
 	if tenants, invalid := currentTenants(next.node); invalid == nil && len(next.Hub.Tenants) > 0 { // a hub reports invalid ones
-		checkDirectStarts(next.listeners.access, tenants, deployed.New(s.store))
+		s.checkDirectStarts(next.listeners.access, tenants, deployed.New(s.store))
 	}
 	s.current.Store(next)
 	if previous != nil {

@@ -9,6 +9,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/records/deployed"
 	"github.com/payhub/payhub/hub/internal/rules/grant"
 	"github.com/payhub/payhub/hub/internal/rules/hooks"
+	"github.com/payhub/payhub/internal/phee/imported"
 )
 
 // grantedProcesses reports whether a tenant has a grant without a name for a process, and so lets its callers start it.
@@ -45,6 +46,7 @@ func openIntake(h *Host, tenants *tenant.Directory, models *deployed.Models) err
 		Engine: h.starter, Tenants: tenants, Rails: rails, Directories: directories, Archive: h.archive, Now: h.now,
 		Log: slog.New(sdk.Masking(h.log.Handler(), "transactionId")),
 	}
+	h.intake.Imports = imported.Store{Engine: h.Client, Tenants: importers(h.Hub.Tenants)}
 	h.workers.serve("hooks", hooks.Handlers(h.Client, h.now, listedAttributes(h)))
 	return nil
 }

@@ -3,17 +3,21 @@ package server
 import (
 	"cmp"
 	"context"
+	"errors"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams"
 	adapter "github.com/payhub/payhub/adapters/mojaloop"
+	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/clients/api"
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
+	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/phee"
 	"github.com/payhub/payhub/internal/phee/dialect"
 	"github.com/payhub/payhub/internal/phee/mojaloop"
@@ -58,6 +62,23 @@ func usesPheeFlows(t config.Tenant) bool {
 	pays := t.Flows[tenant.PurposeTransfer]
 	published := strings.HasPrefix(pays, "PayerFundTransfer") || strings.HasPrefix(pays, "payer-fund-transfer")
 	return t.Scheme == tenant.SchemeMojaloop && (t.Mojaloop.Flows == "phee" || t.Mojaloop.Flows == "" && published)
+}
+
+// importers lists the tenants that have payments from Payment Hub EE.
+func importers(tenants []config.Tenant) []string {
+	return tenantIDs(slices.DeleteFunc(slices.Clone(tenants), func(t config.Tenant) bool { return !t.ImportedPayments }))
+}
+
+// checkImportFormat keeps importedPayments out of the log while a node of an earlier release, which rejects the setting, may read it.
+func checkImportFormat(ctx context.Context, client *sdk.Client, tenants []config.Tenant) error {
+	if len(importers(tenants)) == 0 {
+		return nil
+	}
+	isUpgraded, err := client.WritesFormat(ctx, payment.CurrentFormat)
+	if err == nil && !isUpgraded {
+		return errors.New("importedPayments needs the newest data format: first run payhub cluster raise-format")
+	}
+	return err
 }
 
 // schemeServer serves the switch's requests to a tenant.

@@ -99,6 +99,9 @@ func (f *follower) checkOffline(ctx context.Context, next config.Document, allow
 func (f *follower) checkTransition(ctx context.Context, next *Host, allowMove bool) error {
 	current := f.current.Load()
 	tenants, err := tenantsOf(next.node, next.Hub.Tenants)
+	if err == nil {
+		err = checkImportFormat(ctx, current.Client, next.Hub.Tenants)
+	}
 	if err != nil {
 		return err
 	}

@@ -51,7 +51,7 @@ func (a *App) EnvOr(standard string, names ...string) string {
 // NewApp returns an App whose output is escaped. JSON for a file or a pipe is not, because signed records must keep their bytes.
 func NewApp(t Terminal, version string) *App {
 	a := &App{Terminal: t, Raw: t, Version: version}
-	onScreen := isTerminal(t.Out)
+	onScreen := IsTerminal(t.Out)
 	a.Out = escapingWriter{to: t.Out, verbatim: func() bool { return a.Output == "json" && !onScreen }}
 	a.Err = escapingWriter{to: t.Err}
 	return a

@@ -17,7 +17,7 @@ func (a *App) Watchable(c *cobra.Command) *cobra.Command {
 	watch := c.Flags().BoolP("watch", "w", false, "refresh every 2 seconds, until Ctrl-C")
 	c.RunE = func(c *cobra.Command, args []string) error {
 		for {
-			if *watch && a.Output == "text" && isTerminal(a.Raw.Out) {
+			if *watch && a.Output == "text" && IsTerminal(a.Raw.Out) {
 				fmt.Fprint(a.Raw.Out, "\x1b[H\x1b[2J") // from the top of an empty screen
 			}
 			if err := show(c, args); err != nil || !*watch {
@@ -33,8 +33,8 @@ func (a *App) Watchable(c *cobra.Command) *cobra.Command {
 	return c
 }
 
-// isTerminal tells whether a person reads what is written there.
-func isTerminal(out any) bool {
+// IsTerminal reports whether a writer is a terminal.
+func IsTerminal(out any) bool {
 	file, ok := out.(*os.File)
 	if !ok {
 		return false

@@ -62,7 +62,7 @@ func hasID(d ops.TransferDetails, text string) bool {
 
 // print adds the timeline. The state is printed without it too, because a hub of an earlier release has none.
 func (s shownTransfer) print(ctx context.Context, a *kit.App) error {
-	if s.Details != nil {
+	if s.Details != nil && !s.Details.IsImported() {
 		call := kit.HTTPCall{Method: http.MethodGet, Path: "/api/v1/transfers/" + strconv.FormatInt(s.Details.InstanceKey, 10) + "/timeline"}
 		if a.CallHTTP(ctx, "payment show", call, &s.Timeline) != nil {
 			s.Incomplete = true

@@ -65,6 +65,9 @@ func (a *API) findAny(ctx context.Context, caller tenant.Tenant, id string) (Tra
 	query := journal.Search{Tenant: caller.ID, ID: id, Scope: journal.ScopeOrdered | journal.ScopeRequests}
 	found, err := journal.Find(query, func(key sdk.OnceKey) (seen, error) { return a.look(ctx, key.Tenant, key.API, key.Key) })
 	if errors.Is(err, sdk.ErrNotFound) {
+		if t, p := findImported(ctx, caller, id, a.orders.Imports.ByID); p == nil || p.status != http.StatusNotFound {
+			return t, p
+		}
 		return a.findOld(ctx, caller, id)
 	}
 	if err != nil {

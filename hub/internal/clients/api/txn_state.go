@@ -58,6 +58,9 @@ func (a *API) txnState(r *http.Request) (shown reply) {
 			t, p = waiting.find(r.Context(), caller, []string{apiRefund}, func(string) string { return id })
 		}
 	}
+	if p != nil && p.status == http.StatusNotFound && kind != "refunds" {
+		t, p = findImported(r.Context(), caller, callerID, a.orders.Imports.ByRequestID)
+	}
 	if p != nil && p.status == http.StatusNotFound {
 		if kind != "transactionsReq" {
 			apis = append(slices.Clone(apis), intake.RefundKeys)

@@ -106,6 +106,7 @@ type API struct {
 	now     func() time.Time
 	timeout time.Duration
 	tenants []string
+	imports importedPayments
 	maskers
 
 	listeners chan struct{} // as many as there are listeners to events
@@ -130,6 +131,9 @@ func New(d Dependencies) (*API, error) {
 		gate: d.Gate, log: d.Log, now: d.Now, timeout: d.Timeout, tenants: d.Tenants,
 		maskers:   maskers{secrets: mask.Secrets(true), personal: mask.Personal(true, d.MaskFields)},
 		listeners: make(chan struct{}, maxListeners), ending: make(chan struct{}),
+	}
+	if d.Payments.Intake != nil {
+		a.imports.Store = d.Payments.Intake.Imports
 	}
 	a.kinds = declareKinds(d, a.actions)
 	k := a.kinds

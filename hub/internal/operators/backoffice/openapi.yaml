@@ -2952,6 +2952,35 @@ paths:
         "200": {$ref: "#/components/responses/AccountAction"}
         "202": {$ref: "#/components/responses/AccountAction"}
         default: {$ref: "#/components/responses/Problem"}
+  /api/v1/imports/{tenant}:
+    post:
+      operationId: importPayments
+      tags: [actions]
+      summary: "Import a part of a file of Payment Hub EE's payments"
+      description: "`payhub phee import` sends the parts in order. The first gets 409 until a second user has approved the file."
+      parameters:
+        - {name: tenant, in: path, required: true, schema: {type: string}}
+        - {$ref: "#/components/parameters/Operator"}
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [rows, next]
+              properties:
+                summary: {type: object, description: "The file's checksum and counts, in the first part."}
+                rows: {type: array, minItems: 1, maxItems: 500, items: {type: object}}
+                next: {type: string, description: "The hash that covers the remaining parts."}
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                properties:
+                  replaced: {type: integer, description: "The rows that take the place of an earlier row with their id."}
+        default: {$ref: "#/components/responses/Problem"}
   /api/v1/batches/{batchId}/reject:
     post:
       operationId: rejectBatch

@@ -40,7 +40,7 @@ type subjects struct {
 
 func (a *API) subjects() (s subjects) {
 	k := a.kinds
-	s.phee = &pheeAPI{store: a.store, maskers: a.maskers, tenants: k.places.Tenants}
+	s.phee = &pheeAPI{store: a.store, maskers: a.maskers, tenants: k.places.Tenants, imports: a.imports}
 	s.inbox = &inboxAPI{store: a.store}
 	s.transfers = &transferAPI{store: a.store, engine: a.engine, log: a.log, maskers: a.maskers, phee: s.phee}
 	s.transfers.payments, s.transfers.rails = k.payments, k.places.Rails
@@ -155,6 +155,7 @@ func (a *API) engineRoutes(s subjects) []route {
 		{"POST /api/v1/batches/{batchId}/retry", slowly(s.payroll.retry)},
 		{"POST /api/v1/batches/{batchId}/reject", s.payroll.reject},
 		{"POST /api/v1/batches/{batchId}/dismiss-failed-rows", a.dismissFailedRows},
+		{"POST /api/v1/imports/{tenant}", slowly(a.importPart)},
 		{"GET /api/v1/places", s.places.listPlaces},
 		{"GET /api/v1/rails", s.places.listRails},
 		{"GET /api/v1/submissions", s.places.listSubmissions},

@@ -33,7 +33,13 @@ func (a *API) search(r *request) (any, error) {
 			}
 		}
 	}
-	return found, addSequels(ctx, a.store, pointersTo(found.Transfers)...)
+	if err := addSequels(ctx, a.store, pointersTo(found.Transfers)...); err != nil || len(found.Transfers) > 0 {
+		return found, err
+	}
+	id := strings.TrimSpace(text)
+	old, err := a.imports.find(ctx, "", id, id)
+	found.Transfers = append(found.Transfers, old...)
+	return found, err
 }
 
 // maxSearch has room for an SMS of several parts.

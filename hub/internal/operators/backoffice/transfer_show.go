@@ -35,7 +35,9 @@ func (a *transferAPI) showTransfer(r *request) (any, error) {
 		return nil, err
 	}
 	d := TransferDetail{Incidents: []ops.Incident{}, Actions: []ops.Action{}}
-	if d.Transfer, err = a.store.Transfer(r.Context(), id); err != nil {
+	if d.Transfer, err = a.store.Transfer(r.Context(), id); errors.Is(err, ops.ErrNotFound) {
+		return a.phee.imports.show(r.Context(), id)
+	} else if err != nil {
 		return nil, err
 	}
 	if err := a.translateLegs(r.Context(), &d.Transfer); err != nil {

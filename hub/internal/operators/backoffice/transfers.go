@@ -49,7 +49,11 @@ func (a *transferAPI) listTransfers(r *request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return found, addSequels(r.Context(), a.store, pointersTo(found.Items)...)
+	if err := addSequels(r.Context(), a.store, pointersTo(found.Items)...); err != nil {
+		return nil, err
+	}
+	err = a.phee.imports.fill(r.Context(), &found, f, q.page)
+	return found, err
 }
 
 // transfers reads the filter of payments. Several states are separated by commas.

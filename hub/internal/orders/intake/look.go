@@ -38,7 +38,7 @@ func (s *Service) Look(ctx context.Context, key sdk.OnceKey) (Seen, error) {
 		return Seen{}, err
 	}
 	if IsPlaceholder(view) {
-		return Seen{}, sdk.ErrNotFound
+		return s.lookBehind(ctx, key, view)
 	}
 	p := journal.WithLegs(view)
 	if p == nil {

@@ -35,6 +35,9 @@ func (s *Service) Submit(ctx context.Context, o Order) (Accepted, error) {
 }
 
 func (s *Service) submit(ctx context.Context, given Order) (Accepted, error) {
+	if err := s.checkNotImported(ctx, given.Envelope); err != nil {
+		return Accepted{}, err
+	}
 	o, err := s.resolved(ctx, given)
 	if err != nil {
 		return Accepted{}, err

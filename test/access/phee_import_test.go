@@ -1,0 +1,205 @@
+package access
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/internal/phee/imported"
+	"github.com/payhub/payhub/internal/testkit/hubtest"
+)
+
+const (
+	exportHeadings = "transaction_id,request_id,outcome,completed_at,amount,currency,payer_type,payer\n"
+	exportedPhone  = "254700000009"
+	export         = exportHeadings + "old-paid,order-1,paid,1999-12-31 10:00:00,250,KES,MSISDN," + exportedPhone + "\n" +
+		"old-failed,order-2,failed,1999-12-31 10:00:00,,,,\nold-open,order-3,paid,,,,,\n"
+)
+
+// importFile runs payhub phee import as a user.
+func (h *hub) importFile(user, content string, flags ...string) (out string, code int) {
+	file := filepath.Join(h.t.TempDir(), "export.csv")
+	h.must(os.WriteFile(file, []byte(content), 0o600))
+	args := append([]string{"phee", "import", file, "--tenant", "greenbank"}, flags...)
+	return h.command([]string{"PAYHUB_TOKEN=" + h.idp.Token(user)}, args...)
+}
+
+var actionToApprove = regexp.MustCompile(`payhub action approve ([0-9a-f-]+)`)
+
+// approveImport has the approver agree to the action that a first attempt names.
+func (h *hub) approveImport(attempt string) (action string) {
+	h.t.Helper()
+	match := actionToApprove.FindStringSubmatch(attempt)
+	if match == nil {
+		h.t.Fatalf("the import needs no approval: %s", attempt)
+	}
+	h.run("approver", "action", "approve", match[1], "--reason", "the checksum is that of my dry run")
+	return match[1]
+}
+
+// mustImport imports a file under maker-checker.
+func (h *hub) mustImport(content string) string {
+	h.t.Helper()
+	attempt, _ := h.importFile("operator", content)
+	h.approveImport(attempt)
+	out, code := h.importFile("operator", content)
+	if code != 0 {
+		h.t.Fatal(out)
+	}
+	return out
+}
+
+func (e *effects) imports() {
+	e.mustImport(export)
+	e.routes = append(e.routes, "POST /api/v1/imports/{tenant}")
+	e.records = append(e.records, `"what":"POST /api/v1/imports/[^"]+",[^{}]*"changes":\[[^\]]*3 payments of greenbank are imported`)
+}
+
+func (h *hub) payUnder(key string) response {
+	h.t.Helper()
+	return h.asGreenClient("POST /channel/transfer", transferBody, "X-CorrelationID", key, "X-PayeeDFSP-ID", "bluebank")
+}
+
+func TestAnImportedPaymentIsFoundAndNotPaidAgain(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		audit := t.TempDir()
+		h := startSite(t, "--operations.fourEyes", "[refund]", "--engine.idempotency.retention", "10m",
+			"--exporters", "[{kind: file, dir: "+audit+", payments: true}]")
+		if out := h.mustImport(export); !strings.Contains(out, "3 payments: 1 COMMITTED, 1 ABORTED, 1 IN_DOUBT") {
+			t.Errorf("the import prints %s", out)
+		}
+		for key, want := range map[string][2]string{
+			"order-1": {"old-paid", "COMMITTED"}, "order-2": {"old-failed", "ABORTED"}, "order-3": {"old-open", "RESERVED"},
+		} {
+			h.want(http.StatusConflict, h.payUnder(key))
+			h.want(http.StatusConflict, h.asGreenClient("POST /v1/payments", orderToBlue("1"), "Idempotency-Key", key))
+			_, err := h.dial(sdk.WithToken(h.idp.Token("channel"))).Create(t.Context(), siteFlow, collection("new-"+key, key))
+			if status.Code(err) != codes.AlreadyExists {
+				t.Errorf("%s through the site's channel: %v", key, err)
+			}
+			for _, path := range []string{"txnState/" + key, "transfer/" + want[0]} {
+				if got := h.asGreenClient("GET /channel/"+path, ""); [2]string{got.field("transactionId"), got.field("transferState")} != want {
+					t.Errorf("%s: %s", path, got.body)
+				}
+			}
+		}
+		h.wantImportedShown()
+		if out := h.run("operator", "payment", "show", "old-open"); !strings.Contains(out, "IN_DOUBT") {
+			t.Errorf("payment show prints %s", out)
+		}
+		h.wantNoActionOnImported()
+		if out := h.mustImport(exportHeadings + "old-open,,failed,1999-12-31 11:00:00,,,,\n"); !strings.Contains(out, "1 replace") {
+			t.Errorf("the correction prints %s", out)
+		}
+		if out, code := h.importFile("operator", export); code != 0 {
+			t.Errorf("a repeated import: %s", out)
+		}
+		if got := h.asGreenClient("GET /channel/txnState/order-3", ""); got.field("transferState") != "ABORTED" {
+			t.Errorf("after its correction: %s", got.body)
+		}
+		h.wantExported(audit, "old-paid")
+		if strings.Contains(h.exported(audit), exportedPhone) {
+			t.Error("the audit stream has a payer's number")
+		}
+		if listed := h.as("operator", "GET /api/v1/transfers", "").values("transactionId"); len(listed) > 0 {
+			t.Errorf("the hub has made the payments %v", listed)
+		}
+		time.Sleep(15 * time.Minute) // An imported key expires like any other.
+		h.want(http.StatusOK, h.payUnder("order-1"))
+	})
+}
+
+// wantNoActionOnImported checks that no money moves for a payment whose refunds and postings the hub does not know.
+func (h *hub) wantNoActionOnImported() {
+	h.t.Helper()
+	h.want(http.StatusConflict, h.as("operator", "POST /api/v1/transfers/old-open/decide", `{"decision":"done","reason":"r"}`))
+	h.want(http.StatusConflict, h.as("operator", "POST /api/v1/transfers/old-paid/refund", `{"reason":"r"}`))
+	if got := h.want(http.StatusOK, h.as("operator", "GET /api/v1/transfers/old-paid/record", "")); strings.Contains(got.body, "refundable") {
+		h.t.Errorf("its record is %s", got.body)
+	}
+	refund := h.asGreenClient("POST /channel/transfer/old-paid/refund", "{}", "X-CorrelationID", "refund").field("transactionId")
+	time.Sleep(time.Minute)
+	if got := h.asGreenClient("GET /channel/transfer/"+refund, ""); got.field("transferState") != "ABORTED" {
+		h.t.Errorf("its refund is %s", got.body)
+	}
+}
+
+// wantImportedShown checks who finds the paid row of the export through the operations API.
+func (h *hub) wantImportedShown() {
+	h.t.Helper()
+	for _, path := range []string{
+		"transfers/old-paid", "transfers?clientCorrelationId=order-1", "transfers?page=0&transactionId=old-paid", "search?q=order-1",
+		"transactionRequests?clientCorrelationId=order-1",
+	} {
+		get := func(user, tenant string) string {
+			return h.as(user, "GET /api/v1/"+path, "", "Platform-TenantId", tenant).body
+		}
+		if got := get("green-operator", "greenbank"); !strings.Contains(got, exportedPhone) {
+			h.t.Errorf("%s for an operator: %s", path, got)
+		}
+		if got := get("green-viewer", "greenbank"); !strings.Contains(got, "KES") || strings.Contains(got, exportedPhone) {
+			h.t.Errorf("%s for a viewer: %s", path, got)
+		}
+		if got := get("red-operator", "redbank"); strings.Contains(got, "KES") {
+			h.t.Errorf("%s for another tenant: %s", path, got)
+		}
+	}
+	h.want(http.StatusOK, h.as("green-operator", "GET /api/v1/transfers/old-paid/timeline", ""))
+}
+
+func TestAnImportNeedsItsRoleItsSettingAndTheApprovalOfEveryRow(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		h := startSite(t, "--operations.fourEyes", "[refund]")
+		content := exportHeadings + "bad,,COMPLETED,,,,,\n"
+		for i := range imported.MaxRows + 1 {
+			content += fmt.Sprintf("old-%d,order-%[1]d,,,,,,\n", i)
+		}
+		for _, user := range []string{"viewer", "green-operator", "green-client", "worker"} {
+			if out, _ := h.importFile(user, content); !strings.Contains(out, "permission") {
+				t.Errorf("as %s: %s", user, out)
+			}
+		}
+		if out, _ := h.importFile("operator", content, "--tenant", "bluebank"); !strings.Contains(out, "importedPayments: true") {
+			t.Errorf("without the setting: %s", out)
+		}
+		const rejection = `line 2 is rejected (transaction_id "bad")`
+		if out, code := h.importFile("operator", content, "--dry-run"); code != 1 || !strings.Contains(out, rejection) {
+			t.Errorf("a dry run: %d %s", code, out)
+		}
+		file := func() imported.File { return imported.File{Content: strings.NewReader(content), Zone: time.UTC} }
+		plan, err := imported.Check(file(), func(int, imported.Row, error) {})
+		h.must(err)
+		var parts []string
+		h.must(plan.Send(file(), func(p imported.Part) error {
+			text, err := json.Marshal(p)
+			parts = append(parts, string(text))
+			return err
+		}))
+		send := func(part string) response { return h.as("operator", "POST /api/v1/imports/greenbank", part) }
+		action := h.approveImport(h.want(http.StatusConflict, send(parts[0])).body)
+		if shown := h.run("approver", "action", "show", action); !strings.Contains(shown, plan.Checksum) {
+			t.Errorf("the approver sees %s", shown)
+		}
+		h.want(http.StatusNotFound, h.asGreenClient("GET /channel/transfer/old-0", ""))
+		h.want(http.StatusUnprocessableEntity, send(parts[1]))
+		h.want(http.StatusUnprocessableEntity, send(strings.Replace(parts[0], "order-7", "forged", 1)))
+		h.want(http.StatusOK, send(parts[0]))
+		h.want(http.StatusUnprocessableEntity, send(strings.Replace(parts[1], "order-", "forged-", 1)))
+
+		// The import was interrupted after its first part, and goes on without another approval.
+		if out, code := h.importFile("operator", content); code != 1 || !strings.Contains(out, "501 of 501 rows") {
+			t.Errorf("the second run: %d %s", code, out)
+		}
+		h.want(http.StatusConflict, h.payUnder(fmt.Sprint("order-", imported.MaxRows)))
+	})
+}
