@@ -50,6 +50,16 @@ func (c *Client) StartProcess(ctx context.Context, process string, idempotencyKe
 	return call[StartProcessResponse](ctx, c, request{method: "POST", path: pathOf("processes", process, "instances"), idempotencyKey: idempotencyKey, body: body})
 }
 
+// Agreements calls this route. List agreements: GET /v1/agreements. The query may have account, limit.
+func (c *Client) Agreements(ctx context.Context, query url.Values) iter.Seq2[Agreement, error] {
+	return items[Agreement](ctx, c, request{method: "GET", path: pathOf("agreements"), query: query})
+}
+
+// CancelAgreement calls this route. Cancel an agreement: POST /v1/agreements/{id}/cancel.
+func (c *Client) CancelAgreement(ctx context.Context, id string) (Agreement, error) {
+	return call[Agreement](ctx, c, request{method: "POST", path: pathOf("agreements", id, "cancel")})
+}
+
 // Party calls this route. Look up a name: GET /v1/parties/{type}/{id}. The query may have subId, institution, currency, bankCode.
 func (c *Client) Party(ctx context.Context, partyType string, partyID string, query ...url.Values) (Party, error) {
 	return call[Party](ctx, c, request{method: "GET", path: pathOf("parties", partyType, partyID), query: merge(query)})

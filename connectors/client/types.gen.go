@@ -29,6 +29,23 @@ type Address struct {
 	Town string `json:"town"`
 }
 
+// Agreement defines model for Agreement.
+type Agreement struct {
+	// Account The id of the holder's account. It never changes.
+	Account      string `json:"account"`
+	Counterparty *Party `json:"counterparty,omitempty"`
+	Holder       Party  `json:"holder"`
+
+	// ID The id of the agreement.
+	ID string `json:"id"`
+
+	// Process The id of its process.
+	Process string `json:"process"`
+
+	// State Only an ACTIVE agreement starts payments. Values: ACTIVE, COMPLETED, CANCELLED.
+	State string `json:"state"`
+}
+
 // Balance defines model for Balance.
 type Balance struct {
 	// Account The id of the account in its account system.
@@ -722,6 +739,9 @@ type Problem struct {
 
 // ProcessRequest defines model for ProcessRequest.
 type ProcessRequest struct {
+	Counterparty *PartyRequest `json:"counterparty,omitempty"`
+	Holder       *PartyRequest `json:"holder,omitempty"`
+
 	// Variables The variables of the new instance.
 	Variables map[string]any `json:"variables,omitempty,omitzero"`
 }
@@ -853,6 +873,9 @@ type RotationRequest struct {
 
 // StartProcessResponse defines model for StartProcessResponse.
 type StartProcessResponse struct {
+	// Agreement The id of the agreement, if the instance is one.
+	Agreement string `json:"agreement,omitempty,omitzero"`
+
 	// ID The key of the process instance.
 	ID string `json:"id"`
 

@@ -16,7 +16,7 @@ const (
 
 // BalanceRequest names an account of one of the payment's parties.
 type BalanceRequest struct {
-	Of string `json:"of,omitempty" doc:"payer, payee, or an attribute such as payer.savings; by default a hook's own side, or payer"`
+	Of string `json:"of,omitempty" doc:"payer, payee, payer.ATTRIBUTE, or an agreement's holder; by default a hook's own side, or payer"`
 }
 
 // Balance is what an account has available. It is no hold, so two payments may act on the same figure.

@@ -4,7 +4,7 @@ package contract
 const (
 	VarAccountID     = "accountId"     // the account that the caller names
 	VarRegistration  = "registration"  // SchemeResult: what came of it; fspId says who holds a party that was asked for
-	VarHolder        = "holder"        // of a removal: the fspId that the scheme has for the party
+	VarHolder        = "holder"        // of a removal: the fspId that the scheme has for the party; of an agreement: its [Holder]
 	VarParties       = "parties"       // a list of [NamedAccount], of a registration of many
 	VarNext          = "next"          // which of them the account system is asked for, from 1 on
 	VarAccepted      = "accepted"      // a list of [Party]: those whose account it confirmed

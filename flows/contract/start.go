@@ -29,6 +29,8 @@ type PaymentStartRequest struct {
 type StartedPayment struct {
 	TransactionID string `json:"transactionId"`
 	PaymentOutcome
+	// Refunded is the part of the amount that has gone back by now. Only an agreement gets it.
+	Refunded json.Number `json:"refunded,omitempty"`
 }
 
 // JobPaymentRepeat tries a failed collection again, once for its name: PaymentRepeatRequest → VarStartedPayment.

@@ -66,7 +66,9 @@ var HTTPRules = map[string]Rule{
 	"GET /v1/accounts/{type}/{party}/statement": byAccount(Pay),
 	"GET /v1/batches/{id}/result.csv":           byAccount(Pay),
 
-	"POST /v1/processes/{process}/instances": byTenant(Pay), // a grant's account is no key's own
+	"POST /v1/processes/{process}/instances": byAccount(Pay), // a limited key only opens agreements
+	"GET /v1/agreements":                     byAccount(Pay),
+	"POST /v1/agreements/{id}/cancel":        byAccount(Pay),
 
 	// The scheme's directory is the whole tenant's.
 	"POST /v1/registrations":     byTenant(Pay),

@@ -85,6 +85,7 @@ func (p *Payment) open(e Entry) (err error) {
 	}
 	p.Legs = legs
 	pinPayer(p)
+	pinPayee(p)
 	if p.Terms.Received != "" {
 		received := p.propose(p.Leg(PayerLeg), Collect, nil)
 		received.State, received.ProviderReference, received.Since = Done, p.Terms.Received, e.At

@@ -70,8 +70,11 @@ func (t Terms) ParentID() string {
 	return t.StartedBy()
 }
 
-// ConcernsGrants reports whether the end of a payment may oblige the hub to take back what a named grant has paid.
-func ConcernsGrants(p *Payment) bool { return len(p.Flow.Granted) > 0 || p.Terms.Parent != nil }
+// ConcernsGrants reports whether the end of a payment may oblige the hub to take back what a named grant has paid, or to free a
+// limit that never expires.
+func ConcernsGrants(p *Payment) bool {
+	return len(p.Flow.Granted) > 0 || p.Terms.Parent != nil || p.Terms.CountsForEver()
+}
 
 // parentOfSequel returns the [Controls.Parent] of a refund, a return or a correction of a payment. A flow that still runs, or a
 // committed hook, may use a grant during or after that sequel.
@@ -125,7 +128,7 @@ func (t Terms) whyEarnsNothing() string {
 		return "the payment was accepted before data format 8"
 	case t.IsRefund(), t.ReturnOf != "":
 		return "the payment gives back or moves the money of another one"
-	case t.Start != nil:
+	case t.Start != nil && t.Agreed().ID == "": // No payment can open an agreement, so its starts form no chain.
 		return "a flow has started the payment"
 	}
 	return ""

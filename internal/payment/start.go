@@ -24,7 +24,39 @@ type Start struct {
 	Grant GrantLimit `json:"grant,omitzero"`
 	// Granted is set if that grant has a name.
 	Granted Granted `json:"granted,omitzero"`
+	// Agreed is set in place of Granted if an agreement has started the payment.
+	Agreed Agreed `json:"agreed,omitzero"`
 }
+
+// Agreed is the agreement that has started a payment. It needs data format 9. Its accounts are under keys that exports mask.
+type Agreed struct {
+	ID     string `json:"agreement"`
+	Grant  string `json:"grant"`
+	Holder string `json:"holderAccountNumber"`
+	// Payee is the tenant's account that the grant pays. It is empty for the counterparty, which is routed and looked up.
+	Payee string `json:"payeeAccountNumber,omitempty"`
+}
+
+// Agreed returns the agreement that has started the payment; the zero value if none has.
+func (t Terms) Agreed() Agreed {
+	if t.Start == nil {
+		return Agreed{}
+	}
+	return t.Start.Agreed
+}
+
+// pinPayee gives the first legs the account that an agreement's grant pays, so that no alias can lead to another one.
+func pinPayee(p *Payment) {
+	if account := p.Terms.Agreed().Payee; account != "" {
+		p.Leg(PayeeLeg).Account = account
+	}
+}
+
+// PeriodEver is the [GrantLimit.Period] that never starts again.
+const PeriodEver = "ever"
+
+// CountsForEver reports whether the payment counts against a limit that never expires.
+func (t Terms) CountsForEver() bool { return t.Start != nil && t.Start.Grant.Period == PeriodEver }
 
 // GrantLimit bounds what one process pays from one account in a calendar period, or ever.
 type GrantLimit struct {

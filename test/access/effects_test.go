@@ -93,12 +93,16 @@ func TestEveryChangeIsRecordedWithItsEffect(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		tenants := `[{id: greenbank, importedPayments: true, rails: [{id: bank, kind: simulated-bank}],
 			grants: [{process: waits, version: v1, payer: green-1, payees: [{type: MSISDN, id: "27713803912"}],
-			limit: {period: day, amount: "1", currency: USD}}]}, bluebank,
+			limit: {period: day, amount: "1", currency: USD}},
+			{name: a, process: agreed, from: holder, to: counterparty, most: "1", limit: {period: day, amount: "1", currency: USD}}]}, bluebank,
 			{id: redbank, rails: [{id: acme, kind: http, url: "` +
 			hubtest.NewServer(t, http.HandlerFunc(wantsPassword)).URL + `"}], flows: {transaction-request: waits,
 			party-registration: waits, party-bulk-registration: waits, party-removal: waits, party-holder: waits}}]`
 		h, dir := startAudited(t, "--hub.tenants", tenants, "--operations.fourEyes", "[cancel, retry, decide]")
 		_, err := h.dial(sdk.WithToken(h.idp.Token("hub"))).Deploy(t.Context(), sdk.Resource{Name: "w.bpmn", Content: []byte(waitsForPassword)})
+		h.must(err)
+		agreed := strings.NewReplacer(`"waits"`, `"agreed"`, "transactionId", "agreement").Replace(waitsForPassword)
+		_, err = h.dial(sdk.WithToken(h.idp.Token("hub"))).Deploy(t.Context(), sdk.Resource{Name: "a.bpmn", Content: []byte(agreed)})
 		h.must(err)
 		e := &effects{hub: h, tenant: "greenbank"}
 		for _, send := range []func(){e.webhooks, e.payments, e.batches, e.staff, e.submissions, e.schemes, e.imports} {
@@ -138,7 +142,9 @@ func (e *effects) payments() {
 		return e.request("POST /v1/payments", with(orderToBlue("1"), `"confirm":true`)).field("id")
 	}
 	e.expect("POST /v1/processes/{process}/instances", "{}", "waits is started as instance", "waits")
-	id := waiting()
+	id := e.request("POST /v1/processes/agreed/instances", `{"holder":{"type":"MSISDN","id":"`+greenPhone+`"}}`).field("agreement")
+	e.expect("POST /v1/agreements/{id}/cancel", "", id+" is cancelled", id)
+	id = waiting()
 	e.expect("POST /v1/payments/{id}/confirm", "{}", id+" is confirmed", id)
 	id = waiting()
 	e.expect("POST /v1/payments/{id}/cancel", "", id+" is cancelled", id)

@@ -130,6 +130,8 @@ var v1Tour = []struct{ example, idOf, want string }{
 	{"createWebhook/local", "", `"secret":`},
 	{"checkPayment/payout", "", `"rail":"simrail"`},
 	{"startProcess/bonus", "", `"process":"bonus"`},
+	{"listAgreements", "", `"state":"ACTIVE"`},
+	{"cancelAgreement", "listAgreements", `"state":"CANCELLED"`},
 	{"getParty", "", `"institution":"bluebank"`},
 	{"createRegistration/phone", "", `"id":"27710101999","state":"DONE"`},
 	{"getRegistration", "createRegistration/phone", `"state":"DONE"`},
@@ -164,7 +166,10 @@ var v1Tour = []struct{ example, idOf, want string }{
 func TestV1IsDescribedAndItsExamplesWork(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		p := dev.Start(t, "", "--flows", "../years/testdata/bonus", "--hub.tenants", `[{id: greenbank, grants: [{process: bonus, version: v2,
-			payer: green-1, payees: [{type: MSISDN, id: "27713803912"}], limit: {period: day, amount: "1", currency: USD}}]}, bluebank]`)
+			payer: green-1, payees: [{type: MSISDN, id: "27713803912"}], limit: {period: day, amount: "1", currency: USD}},
+			{name: order, process: customer-standing-order, from: holder, to: counterparty, most: "2",
+			limit: {period: day, amount: "1", currency: USD}}]}, bluebank]`)
+		openStandingOrder(t, p)
 		var document map[string]any
 		var reference v1Reference
 		served := p.Ask(http.MethodGet, "/v1/openapi.json", "")
@@ -202,6 +207,18 @@ func TestV1IsDescribedAndItsExamplesWork(t *testing.T) {
 			t.Errorf("add these examples to v1Tour: %v", slices.Sorted(maps.Keys(examples)))
 		}
 	})
+}
+
+// openStandingOrder gives the examples an agreement. Its first payment is not due during the test.
+func openStandingOrder(t *testing.T, p *dev.Process) {
+	if code, out, errs := p.Command("deploy", "../../examples/customer-standing-order"); code != 0 {
+		t.Fatal(out, errs)
+	}
+	const body = `{"holder":{"type":"MSISDN","id":"27710101999"},"variables":{"firstDate":"2100-01-01"}}`
+	header := []string{"Content-Type: application/json", "Platform-TenantId: greenbank", "Idempotency-Key: rent"}
+	if a := p.Ask(http.MethodPost, "/v1/processes/customer-standing-order/instances", body, header...); a.Status != http.StatusCreated {
+		t.Fatal(a.Body)
+	}
 }
 
 // firstID returns the id of a response's object, or of the first item of its list.

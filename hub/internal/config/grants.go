@@ -1,17 +1,23 @@
 package config
 
-import "reflect"
+import (
+	"reflect"
 
-// Grant lets a process start payments. One with a name is for a payment's flow or committed hook, and has From, To and Most. One without
-// is for any other process, such as a standing order, and has Version, Payer and Payees.
+	"github.com/payhub/payhub/flows/contract"
+)
+
+// Grant lets a process start payments. One with a name is for a payment's flow, a committed hook or an agreement, and has From, To and
+// Most. One without is for any other process, and has Version, Payer and Payees.
 type Grant struct {
 	// Name is what the process gives as request.grant.
 	Name string `koanf:"name" yaml:"name" identity:"true"`
 	// From is the end that pays: {account: ID}, payer, payee, or an account that an attribute names, such as payer.creditLine.
+	// In an agreement it is {account: ID} or holder.
 	From GrantEnd `koanf:"from" yaml:"from"`
 	// To is the end that is paid: payer, payee, or an account that an attribute names, such as payer.savings.
+	// In an agreement it is {account: ID}, holder or counterparty.
 	To GrantEnd `koanf:"to" yaml:"to"`
-	// Most bounds what is started under the grant for one payment, in the currency of the limit.
+	// Most bounds what is started under the grant for one payment, or each start of an agreement, in the currency of the limit.
 	Most string `koanf:"most" yaml:"most"`
 	// Process is its id.
 	Process string `koanf:"process" yaml:"process" identity:"true"`
@@ -22,7 +28,17 @@ type Grant struct {
 	// Payees are the only parties that it may pay.
 	Payees []GrantedPayee `koanf:"payees" yaml:"payees"`
 	// Limit bounds what the process pays from the account, or a named grant from one account to another. It needs an amount.
+	// That of an agreement's grant counts for each holder.
 	Limit PayerLimit `koanf:"limit" yaml:"limit"`
+}
+
+// IsOfAgreement reports whether an end of the grant is a party of an agreement.
+func (g Grant) IsOfAgreement() bool {
+	return isAgreementParty(g.From.Party) || isAgreementParty(g.To.Party)
+}
+
+func isAgreementParty(end any) bool {
+	return end == contract.VarHolder || end == contract.VarCounterparty
 }
 
 // GrantedPayee is a party that a grant may pay. A start must name it with the same fields.
@@ -41,9 +57,9 @@ type GrantedPayee struct {
 
 // GrantEnd is one side of a named grant.
 type GrantEnd struct {
-	// Account is the id of a fixed account. Only from may have one.
+	// Account is the id of a fixed account. Outside an agreement, only from may have one.
 	Account string `koanf:"account" yaml:"account"`
-	// Party is payer or payee, optionally with a dot and an attribute. It is usually written as a plain string, without this key.
+	// Party is holder, counterparty, or payer or payee with an optional attribute. It is usually a plain string, without this key.
 	Party string `koanf:"party" yaml:"party"`
 }
 

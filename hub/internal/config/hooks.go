@@ -93,8 +93,16 @@ func (d Document) ProductKeys() (paths []string) {
 		if slices.ContainsFunc(grants, func(grant any) bool { return memberAt(grant, "limit", "period") == "ever" }) {
 			paths = append(paths, idOf(entry)+".grants with period: ever")
 		}
+		if slices.ContainsFunc(grants, namesAgreementParty) {
+			paths = append(paths, idOf(entry)+".grants with holder or counterparty")
+		}
 	}
 	return paths
+}
+
+func namesAgreementParty(grant any) bool {
+	ends := []any{memberAt(grant, "from"), memberAt(grant, "from", "party"), memberAt(grant, "to"), memberAt(grant, "to", "party")}
+	return slices.ContainsFunc(ends, isAgreementParty)
 }
 
 // memberAt follows some keys, in any case as the decoder does. It returns nil if there is no such value.

@@ -50,7 +50,10 @@ func checkGrantedProcess(ctx context.Context, h *Host, g config.Grant) error {
 
 // checkGrantedAccount rejects a grant whose fixed account is not known to exist in the currency of its limit.
 func checkGrantedAccount(ctx context.Context, h *Host, tenant string, g config.Grant) error {
-	account := cmp.Or(g.From.Account, g.Payer)
+	account, direction, verb := cmp.Or(g.From.Account, g.Payer), ams.DirectionDebit, "pay"
+	if account == "" { // No grant has two fixed accounts.
+		account, direction, verb = g.To.Account, ams.DirectionCredit, "be paid"
+	}
 	if account == "" {
 		return nil
 	}
@@ -62,12 +65,12 @@ func checkGrantedAccount(ctx context.Context, h *Host, tenant string, g config.G
 		ctx, cancel := context.WithTimeout(ctx, amscall.Timeout(system))
 		defer cancel()
 		least := money.Amount{Minor: 1, Currency: money.Currency(g.Limit.Currency)}
-		outcome := system.Validate(ctx, ams.ValidateRequest{Account: ams.Account(account), Direction: ams.DirectionDebit, Amount: least})
+		outcome := system.Validate(ctx, ams.ValidateRequest{Account: ams.Account(account), Direction: direction, Amount: least})
 		switch rejection, isRejected := outcome.Rejection(); {
 		case rejection.Code == ams.CodeInsufficientFunds, rejection.Code == ams.CodeAccountFrozen: // it may pay later
 			return nil
 		case isRejected:
-			return fmt.Errorf("the account %q cannot pay in %s: %s", account, g.Limit.Currency, rejection.Code)
+			return fmt.Errorf("the account %q cannot %s in %s: %s", account, verb, g.Limit.Currency, rejection.Code)
 		}
 		err = outcome.Err()
 	}

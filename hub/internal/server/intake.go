@@ -7,23 +7,9 @@ import (
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/internal/records/deployed"
-	"github.com/payhub/payhub/hub/internal/rules/grant"
 	"github.com/payhub/payhub/hub/internal/rules/hooks"
 	"github.com/payhub/payhub/internal/phee/imported"
 )
-
-// grantedProcesses reports whether a tenant has a grant without a name for a process, and so lets its callers start it.
-func grantedProcesses(h *Host) func(tenant, process string) bool {
-	granted := map[[2]string]bool{}
-	for _, t := range h.Hub.Tenants {
-		for _, g := range t.Grants {
-			if !grant.IsNamed(g) {
-				granted[[2]string{t.ID, g.Process}] = true
-			}
-		}
-	}
-	return func(tenant, process string) bool { return granted[[2]string{tenant, process}] }
-}
 
 // openIntake opens the entrance of all payments, and serves the jobs of their hooks.
 func openIntake(h *Host, tenants *tenant.Directory, models *deployed.Models) error {

@@ -56,6 +56,10 @@ func startPaymentAPI(h *Host, tenants *tenant.Directory, gateway *ownGateway, st
 	batches := newBatches(h)
 	payments := api.New(h.starter, h.intake, batches, options...)
 	payments.Register(l.routes)
+	agreements, err := newAgreements(h)
+	if err != nil {
+		return nil, nil, failed("start", "hub.tenants: "+err.Error(), "")
+	}
 	routes := &rest.Server{Mux: l.routes, Tenants: tenants, Verifiers: verifiers, Now: time.Now, Log: h.log}
 	routes.Start()
 	orders := &v1.API{
@@ -64,7 +68,7 @@ func startPaymentAPI(h *Host, tenants *tenant.Directory, gateway *ownGateway, st
 		Orders: h.intake, Batches: batches, Engine: h.Client, Tenants: tenants, Rails: h.rails, Store: store, BatchTotals: totals,
 		Refunds: refund.New(h.Client, tenants, h.archive, time.Now), Now: time.Now, Draining: l.draining,
 		AccountSystem: func(tenant string) (ams.System, error) { return reachableSystem(h, tenant) },
-		ConfirmHolder: confirmHolder(h), IsGranted: grantedProcesses(h),
+		ConfirmHolder: confirmHolder(h), Agreements: agreements,
 	}
 	routes.Add(orders.Routes()...)
 

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"maps"
@@ -38,7 +39,8 @@ func WireScenario(settings *config.Loaded, mocks scenario.Mocks) (scenario.Hub, 
 	for _, name := range h.workers.names {
 		handlers = append(handlers, h.workers.handlers[name]...)
 	}
-	return scenario.Hub{Orders: h.intake, Handlers: handlers}, err
+	agreements, badGrants := newAgreements(h)
+	return scenario.Hub{Orders: h.intake, Agreements: agreements, Handlers: handlers}, cmp.Or(err, badGrants)
 }
 
 func mockAccountSystems(h *Host, mocks scenario.Mocks) {

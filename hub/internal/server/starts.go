@@ -40,6 +40,11 @@ func readGrants(h *Host) (starts.Grants, error) {
 	return starts.NewGrants(h.Hub.Tenants, h.Engine.Idempotency.Retention)
 }
 
+func newAgreements(h *Host) (starts.Agreements, error) {
+	grants, err := readGrants(h)
+	return starts.Agreements{Client: h.Client, Orders: h.intake, Grants: grants, Retention: h.Engine.Idempotency.Retention}, err
+}
+
 func newGrantCounter(h *Host) starts.Counter {
 	return starts.Counter{Engine: h.Client, Heads: &velocity.Heads{}}
 }

@@ -32,6 +32,8 @@ type Subject struct {
 	AcceptedAt int64           `json:"acceptedAt,omitempty"`
 	// Currency is that of a tally's sums.
 	Currency string `json:"currency,omitempty"`
+	// Agreement is nil for a hook.
+	Agreement *Agreement `json:"agreement,omitempty"`
 }
 
 // SubjectOfHook returns the subject of a payment's hook.
@@ -58,7 +60,12 @@ func (s Subject) Open() *sdk.Journal {
 	case contract.HookCommitted:
 		protected = []string{"payment", "role", contract.VarTally, contract.VarBalance, contract.VarStartedPayment, contract.VarRequest}
 	}
-	return &sdk.Journal{Name: entrySubject, Variables: s, Rules: &enginepb.JournalRules{Protected: protected}}
+	rules := &enginepb.JournalRules{Protected: protected}
+	if s.Agreement != nil {
+		rules.Protected = []string{contract.VarBalance, contract.VarStartedPayment, contract.VarRequest}
+		rules.Constant = []string{contract.VarHolder, contract.VarCounterparty, contract.VarAgreement}
+	}
+	return &sdk.Journal{Name: entrySubject, Variables: s, Rules: rules}
 }
 
 // SubjectIn returns the subject that the entries of a journal begin with, and reports whether they do.

@@ -19,8 +19,20 @@ func (l *Lineage) DueBack(start payment.Granted) int64 {
 	if !start.IsFixed || !l.stands() {
 		return 0
 	}
+	return l.shareGoneBack(start.Amount.Minor)
+}
+
+// GoneBack returns the part of a COMMITTED payment's ordered amount that refunds, returns and corrections have given back.
+func (l *Lineage) GoneBack() money.Amount {
+	ordered, _ := money.Parse(l.Payment.Terms.Amount.Value, l.Payment.Terms.Amount.Currency) // The payment has started with it.
+	ordered.Minor = l.shareGoneBack(ordered.Minor)
+	return ordered
+}
+
+// shareGoneBack scales some minor units by the share of the payment that has gone back, and rounds down.
+func (l *Lineage) shareGoneBack(minor int64) int64 {
 	back, whole := l.goneBack()
-	share := new(big.Int).Mul(big.NewInt(start.Amount.Minor), big.NewInt(min(back, whole)))
+	share := new(big.Int).Mul(big.NewInt(minor), big.NewInt(min(back, whole)))
 	return share.Div(share, big.NewInt(whole)).Int64()
 }
 

@@ -86,6 +86,11 @@ func (p Party) Identifier() contract.Party {
 	return contract.Party{Type: p.Type, ID: p.ID, SubID: p.SubID, FSP: p.Institution}
 }
 
+// Profile returns what a caller has stated about the party beside its identifier.
+func (p Party) Profile() payment.Profile {
+	return payment.Profile{Name: p.Name, BankCode: p.BankCode, Attributes: p.Attributes, Address: p.Address}
+}
+
 // Failure is a code with its explanation.
 type Failure struct {
 	Code    contract.Code `json:"code"`

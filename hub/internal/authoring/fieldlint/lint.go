@@ -41,6 +41,8 @@ func readsPayment(p *bpmn.Process) bool {
 func likelyScope(p *bpmn.Process, isFlow bool) scope {
 	own := assignmentsOf(p).names
 	switch {
+	case isFlow && hasTasksOfHook(p) && !readsPayment(p): // It may be an agreement, whose caller chooses its variables.
+		return scope{known: withFacts(variables{contract.VarStartedPayment: ofFlow()[contract.VarStartedPayment]}, p), hasFacts: true}
 	case isFlow && hasTasksOfHook(p):
 		return hookScope(contract.HookCommitted, p)
 	case isFlow:

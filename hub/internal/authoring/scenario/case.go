@@ -148,6 +148,8 @@ func (r *run) step(ctx context.Context, s step) []string {
 		for _, p := range s.payments(r.Setup.Payment) {
 			err = cmp.Or(err, r.pay(ctx, p))
 		}
+	case s.Open != nil:
+		err = r.openAgreement(ctx, *s.Open)
 	case s.Refund != nil:
 		err = r.refund(ctx, *s.Refund)
 	case s.Confirm != nil:

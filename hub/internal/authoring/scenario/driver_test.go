@@ -164,8 +164,13 @@ func (d *Driver) step(s step) {
 		for _, p := range s.payments(d.run.Setup.Payment) {
 			d.pay(p)
 		}
+	case s.Open != nil:
+		d.open(*s.Open)
+	case s.Cancel && latest.API == journal.APIProcess:
+		d.post("/v1/agreements/"+latest.Key+"/cancel", object{}, "Platform-TenantId: "+latest.Tenant)
 	case s.Refund != nil:
-		original := d.run.refundable()
+		d.listPayments()
+		original := d.run.refundable(d.t.Context(), s.Refund.Of)
 		paid, err := d.run.read(d.t.Context(), original)
 		d.must(err)
 		amount, _, _ := strings.Cut(s.Refund.Amount, " ")
@@ -244,6 +249,18 @@ func (d *Driver) pay(p paymentSpec) {
 		"to":     withoutEmpty(object{"type": t.Payee.Type, "id": t.Payee.ID, "institution": cmp.Or(p.PayeeRail, p.PayeeTenant)}),
 		"amount": t.Amount.Value, "currency": t.Amount.Currency, "description": labels.Note, "reference": labels.Reference, "metadata": metadata,
 	}))
+}
+
+func (d *Driver) open(s openStep) {
+	o, err := s.opening()
+	d.must(err)
+	body := object{"holder": o.Holder, "variables": s.Variables}
+	if s.Counterparty != "" {
+		body["counterparty"] = o.Counterparty
+	}
+	tenant, key := cmp.Or(s.Tenant, payerTenant), cmp.Or(s.Key, d.run.nextName())
+	d.post("/v1/processes/"+s.Process+"/instances", body, "Platform-TenantId: "+tenant, "Idempotency-Key: "+key)
+	d.run.orders = append(d.run.orders, order{key: journal.KeyOfProcess(tenant, s.Process, key), name: d.run.nextName(), plain: true})
 }
 
 // listPayments finds those that flows have started, in the order of their instances.

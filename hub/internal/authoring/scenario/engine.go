@@ -22,11 +22,17 @@ const partition = 1
 // maxRecords ends a case whose flow loops without waiting.
 const maxRecords = 500_000
 
+// store has the rows of an engine.
+type store interface {
+	state.Reader
+	Apply([]record.Row)
+}
+
 // engine is one partition on a fake clock. A job's handler may call it from several goroutines, while the clock stands still.
 type engine struct {
 	mu      sync.Mutex
 	core    *core.Core
-	store   *state.Memory
+	store   store
 	now     int64 // ms
 	records int
 	// observe sees every committed batch.

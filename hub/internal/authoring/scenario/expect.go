@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
@@ -30,6 +31,8 @@ func (r *run) check(ctx context.Context, want *expectation) (problems []string) 
 	switch {
 	case len(r.orders) == 0:
 		state = "unknown, because timers start the flow"
+	case latest.key.API == journal.APIProcess && latest.plain && view.Ended && !view.Completed:
+		state = string(contract.AgreementCancelled)
 	case latest.plain:
 		state = map[bool]string{true: "COMPLETED", false: "ACTIVE"}[view.Ended]
 	case latest.rejection != "" && want.State == "" && want.Payments == nil:

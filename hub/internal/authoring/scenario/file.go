@@ -185,10 +185,13 @@ type step struct {
 	Confirm *confirmation             `yaml:"confirm"`
 	Pay     contract.Entries[payStep] `yaml:"pay"`
 	Refund  *refundStep               `yaml:"refund"`
+	Open    *openStep                 `yaml:"open"`
 	Expect  *expectation              `yaml:"expect"`
 }
 
 type refundStep struct {
+	// Of is the name of a start. By default the step refunds the latest of the case's own payments.
+	Of         string `yaml:"of"`
 	Amount     string `yaml:"amount"`
 	ReturnFees bool   `yaml:"returnFees"`
 }
@@ -303,9 +306,9 @@ func defaultTenants() map[string]tenantSpec {
 }
 
 func (c *testCase) validate() error {
-	orders := slices.ContainsFunc(c.Steps, func(s step) bool { return s.Pay != nil || s.Refund != nil || s.Confirm != nil })
+	orders := slices.ContainsFunc(c.Steps, func(s step) bool { return s.Pay != nil || s.Refund != nil || s.Confirm != nil || s.Open != nil })
 	if orders && c.Setup.Settings == "" {
-		return errors.New("the steps pay, refund and confirm need settings")
+		return errors.New("the steps open, pay, refund and confirm need settings")
 	}
 	for _, id := range sortedKeys(c.Setup.Tenants) {
 		if misfit := c.Setup.Tenants[id].misfit; misfit != nil && c.Setup.Settings == "" {
@@ -341,9 +344,10 @@ func (c *testCase) validate() error {
 }
 
 func (s step) validate(in setup) error {
-	byCaller := count(s.Pay != nil, s.Refund != nil, s.Confirm != nil)
+	byCaller := count(s.Pay != nil, s.Refund != nil, s.Confirm != nil, s.Open != nil)
 	if count(s.Advance != "", s.Publish != nil, s.Decide != "", s.Cancel, s.Expect != nil)+byCaller+len(s.Respond) != 1 {
-		return errors.New("it must have exactly one of advance, publish, respond (to one job), decide, cancel, pay, refund, confirm and expect")
+		return errors.New("it must have exactly one of advance, publish, respond (to one job), decide, cancel, " +
+			"open, pay, refund, confirm and expect")
 	}
 	if !slices.Contains([]contract.Decision{"", contract.DecideDone, contract.DecideRejected, contract.DecideRetry}, s.Decide) {
 		return fmt.Errorf("decide %q must be done, rejected or retry", s.Decide)

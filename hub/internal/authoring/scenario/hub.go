@@ -15,6 +15,7 @@ import (
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
+	"github.com/payhub/payhub/hub/internal/orders/starts"
 	"github.com/payhub/payhub/hub/internal/records/deployed"
 	"github.com/payhub/payhub/internal/payment"
 )
@@ -34,15 +35,17 @@ type Mocks struct {
 
 // Hub is the entrance of payments, and the handlers of the hub's own jobs.
 type Hub struct {
-	Orders   *intake.Service
-	Handlers []sdk.Handler
+	Orders     *intake.Service
+	Agreements starts.Agreements
+	Handlers   []sdk.Handler
 }
 
 // runningHub is the hub of one case.
 type runningHub struct {
-	orders   *intake.Service // nil without settings
-	handlers map[string]sdk.Handler
-	worker   *sdk.Worker
+	orders     *intake.Service // nil without settings
+	agreements starts.Agreements
+	handlers   map[string]sdk.Handler
+	worker     *sdk.Worker
 
 	mu  sync.Mutex
 	err error // the first one that a handler has met, and that must fail the case
@@ -60,7 +63,7 @@ func (r *run) openHub() (err error) {
 			return err
 		}
 	}
-	r.hub.orders, r.hub.handlers = hub.Orders, map[string]sdk.Handler{}
+	r.hub.orders, r.hub.agreements, r.hub.handlers = hub.Orders, hub.Agreements, map[string]sdk.Handler{}
 	r.hub.worker = r.client.NewWorker(hub.Handlers, sdk.Logger(slog.New(slog.DiscardHandler)))
 	for _, h := range hub.Handlers {
 		r.hub.handlers[h.Type()] = h

@@ -37,8 +37,11 @@ func (r *run) latest() order {
 	return r.orders[len(r.orders)-1]
 }
 
-// refundable returns the latest payment that is no refund.
-func (r *run) refundable() (original order) {
+// refundable returns the payment of a start with a name, or else the latest of the case's own that is no refund.
+func (r *run) refundable(ctx context.Context, start string) (original order) {
+	if start != "" {
+		return r.startedOrder(ctx, start)
+	}
 	for _, o := range r.orders {
 		if o.key.API != journal.APIRefund && o.rejection == "" && !o.plain {
 			original = o
@@ -180,7 +183,7 @@ func (r *run) labels() (l labels, err error) {
 
 // refund has the payee's tenant give back the case's latest payment. An empty amount is all of it.
 func (r *run) refund(ctx context.Context, wanted refundStep) error {
-	original := r.refundable()
+	original := r.refundable(ctx, wanted.Of)
 	paid, err := r.read(ctx, original)
 	if err != nil {
 		return err

@@ -22,7 +22,8 @@ func (k tenantKey) path(action string) string {
 
 func keyLeftoversCommand(a *kit.App) *cobra.Command {
 	c := &cobra.Command{
-		Use: "leftovers NAME", Short: "list a key's webhooks, open batches and waiting payments", Args: kit.Arguments(1, 1, "the caller's name"),
+		Use: "leftovers NAME", Short: "list a key's webhooks, open batches, agreements and waiting payments",
+		Args:    kit.Arguments(1, 1, "the caller's name"),
 		Example: "  payhub apikey leftovers shop --tenant greenbank",
 		RunE: func(c *cobra.Command, args []string) error {
 			return showLeftovers(c.Context(), a, tenantKey{kit.FlagText(c, "tenant"), args[0]})
@@ -34,7 +35,7 @@ func keyLeftoversCommand(a *kit.App) *cobra.Command {
 func keyStopCommand(a *kit.App) *cobra.Command {
 	var o kit.ActionFlags
 	c := &cobra.Command{
-		Use: "stop NAME", Short: "disable a key's webhooks, and cancel its open batches and waiting payments",
+		Use: "stop NAME", Short: "disable a key's webhooks, and cancel its open batches, agreements and waiting payments",
 		Args:    kit.Arguments(1, 1, "the caller's name"),
 		Example: "  payhub apikey stop shop --tenant greenbank --reason 'the key has leaked'",
 		RunE: func(c *cobra.Command, args []string) error {

@@ -57,11 +57,8 @@ type BatchRequest struct {
 
 // Instruction returns the instruction of the order.
 func (o PaymentRequest) Instruction() payment.Instruction {
-	profile := func(p public.Party) payment.Profile {
-		return payment.Profile{Name: p.Name, BankCode: p.BankCode, Attributes: p.Attributes, Address: p.Address}
-	}
 	return payment.Instruction{
-		From: profile(o.From), To: profile(o.To), Description: o.Description, Purpose: o.Purpose, Attributes: o.Attributes,
+		From: o.From.Profile(), To: o.To.Profile(), Description: o.Description, Purpose: o.Purpose, Attributes: o.Attributes,
 		ExecuteAt: millis(o.ExecuteAt), ExpiresAt: millis(o.ExpiresAt), Labels: payment.Labels{Reference: o.Reference, Metadata: o.Metadata},
 	}
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/orders/batch"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/internal/orders/payroll"
+	"github.com/payhub/payhub/hub/internal/orders/starts"
 	"github.com/payhub/payhub/hub/internal/records/refund"
 	"github.com/payhub/payhub/internal/ops"
 )
@@ -38,8 +39,7 @@ type API struct {
 	Now           func() time.Time
 	// GuardsPayrolls keeps a caller from cancelling a batch that another user has prepared as a draft.
 	GuardsPayrolls bool
-	// IsGranted reports whether a tenant has a grant for a process. It may be nil.
-	IsGranted func(tenant, process string) bool
+	Agreements     starts.Agreements
 	// Draining ends every wait when the node stops.
 	Draining context.Context
 
@@ -59,6 +59,8 @@ func (a *API) Routes() []rest.Route {
 		{Pattern: "POST /v1/payments/{id}/cancel", Handle: payments.cancel},
 		{Pattern: "POST /v1/payments/{id}/refunds", Handle: payments.refund},
 		{Pattern: "POST /v1/processes/{process}/instances", Handle: a.startProcess},
+		{Pattern: "GET /v1/agreements", Handle: a.listAgreements, Query: []string{"account", "after", "limit"}},
+		{Pattern: "POST /v1/agreements/{id}/cancel", Handle: a.cancelAgreement},
 		{Pattern: "GET /v1/parties/{type}/{id}", Handle: parties.get, Query: []string{"subId", "institution", "currency", "bankCode"}},
 		{Pattern: "POST /v1/registrations", Handle: registrations{a}.create},
 		{Pattern: "GET /v1/registrations/{id}", Handle: registrations{a}.get},

@@ -127,7 +127,7 @@ func (t *factTask) readBalance(ctx context.Context) (factOutput, Verdict, error)
 	case rail.Rejected:
 		return factOutput{}, Verdict{Rejection: &payment.Rejection{Code: found.Code, Reason: shorten(found.Reason)}}, nil
 	default:
-		return factOutput{}, d.awaitBalance(ctx, t.since, ticket, found), nil
+		return factOutput{}, t.awaitBalance(ctx, ticket, found), nil
 	}
 }
 
@@ -139,6 +139,10 @@ func (t *factTask) balanceAccount() (payment.Leg, *payment.Rejection, error) {
 	}
 	end := cmp.Or(r.Of, t.scope.Side, payment.PayerLeg)
 	switch party, _, _ := strings.Cut(end, "."); {
+	case t.holder != nil && r.Of != "" && r.Of != contract.VarHolder:
+		return payment.Leg{}, nil, fmt.Errorf("an agreement reads only the balance of its holder, and not of %.40q", r.Of)
+	case t.holder != nil:
+		return *t.holder, nil, nil
 	case !t.scope.Serves(party):
 		return payment.Leg{}, nil, fmt.Errorf("a hook of the %s reads only that side's accounts, and not %.40q", t.scope.Side, end)
 	case t.payment == nil:
@@ -152,10 +156,10 @@ func (t *factTask) balanceAccount() (payment.Leg, *payment.Rejection, error) {
 }
 
 // awaitBalance waits for the account system. A payment that has moved nothing expires, or is cancelled, as it would at a lookup.
-func (d *delivery) awaitBalance(ctx context.Context, since int64, ticket string, found lookedUp) Verdict {
-	p, expiry := d.payment, int64(never)
+func (t *factTask) awaitBalance(ctx context.Context, ticket string, found lookedUp) Verdict {
+	d, p, since, expiry := t.delivery, t.payment, t.since, int64(never)
 	const waitsFor = "the account system has not given the balance"
-	if !p.MustComplete() && p.Restore == nil {
+	if t.holder == nil && !p.MustComplete() && p.Restore == nil {
 		expiry = expiresAt(ctx, d, since, found.Busy)
 	}
 	switch {

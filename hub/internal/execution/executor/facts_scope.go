@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"strconv"
+	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/record"
@@ -29,12 +30,15 @@ type factTask struct {
 	since int64
 	// currency is that of a tally's sums if there is no payment. ticket distinguishes the hooks of one payment in a place's queue.
 	currency, ticket string
+	// holder is nil unless the task is in an agreement.
+	holder *payment.Leg
 }
 
 // unreadError means that the engine has not given a job's subject or payment, so the job is delivered again.
 type unreadError struct{ error }
 
-var errNoBalance = errors.New("only a payment's own flow and its committed hooks may read a balance, and no process that they call")
+var errNoBalance = errors.New(
+	"only a payment's own flow, its committed hooks and an agreement may read a balance, and no process that they call")
 
 // factTaskOf returns an error for a process that may not use the task.
 func (e *Executor) factTaskOf(ctx context.Context, jobType string, job sdk.Job[factInput]) (*factTask, error) {
@@ -68,6 +72,8 @@ func (e *Executor) separateFactTask(ctx context.Context, jobType string, job sdk
 	}
 	subject, found := journal.SubjectOfJob(job.JobInfo, root)
 	switch {
+	case found && subject.Agreement != nil:
+		return e.agreementFactTask(ctx, jobType, job, subject)
 	case jobType == contract.JobPaymentBalance && (!found || subject.Hook != contract.HookCommitted):
 		return nil, errNoBalance
 	case !found || subject.Hook == contract.HookNotification:
@@ -86,4 +92,21 @@ func (e *Executor) separateFactTask(ctx context.Context, jobType string, job sdk
 		delivery: d, scope: subject.Scope(), request: job.Variables.Request, since: root.CreatedAt.UnixMilli(),
 		currency: subject.Currency, ticket: strconv.FormatInt(root.Key, 10),
 	}, nil
+}
+
+// agreementFactTask gives the delivery a payment that is never stored, because the gates and adapters take the caller of a read from one.
+func (e *Executor) agreementFactTask(ctx context.Context, jobType string, job sdk.Job[factInput], s journal.Subject) (*factTask, error) {
+	if jobType != contract.JobPaymentBalance {
+		return nil, errors.New("an agreement has no payment to count")
+	}
+	now, holder := e.now(), s.HolderLeg()
+	payer, payee := holder, holder
+	payer.ID, payee.ID = payment.PayerLeg, payment.PayeeLeg
+	p := &payment.Payment{Legs: []payment.Leg{payer, payee}, History: payment.History{AcceptedAt: now.UnixMilli()}}
+	p.Terms.TransactionID, p.Terms.Tenant = s.Agreement.ID, s.Tenant
+	d := &delivery{Executor: e, Journal: Journal{Now: now.UnixMilli()}, step: contract.Step(jobType), payment: p, began: now}
+	d.memos, d.stop = newMemos(e.Journals, d.Journal), e.ledgerStopOf(ctx, p)
+	// No record has the time at which the task began, so it never expires, and polls as one that has waited for a while.
+	const waited = 5 * time.Minute
+	return &factTask{delivery: d, request: job.Variables.Request, since: now.Add(-waited).UnixMilli(), holder: &holder}, nil
 }

@@ -3435,7 +3435,7 @@ components:
           items:
             type: object
             required: [kind, id, detail]
-            properties: {kind: {type: string, enum: [webhook, batch, payment]}, id: {type: string}, detail: {type: string}}
+            properties: {kind: {type: string, enum: [webhook, batch, agreement, payment]}, id: {type: string}, detail: {type: string}}
     Place:
       type: object
       required: [tenantId, kind, state, backlog, calls, failures, p50Millis, p99Millis]

@@ -27,7 +27,7 @@ var errPaidSince = errors.New("it was ABORTED before the restore, and has been p
 
 // recoverPayments recovers the payments that changed after the backup, then the reservations of their refunds, and then the requests.
 func (r *run) recoverPayments(ctx context.Context) error {
-	var refunds, requests []ops.Transfer
+	var refunds, requests, agreed []ops.Transfer
 	last := ops.Transfer{ChangedAt: r.period().From}
 	for {
 		page, err := r.old.TransfersChangedAfter(ctx, last.ChangedAt, last.InstanceKey, pageSize)
@@ -46,6 +46,8 @@ func (r *run) recoverPayments(ctx context.Context) error {
 				runWithoutLegs{r}.recoverPayment(ctx, t)
 			case t.Payment.Terms.IsGranted(), len(t.Payment.Terms.Draws()) > 0 && !payment.IsVoid(t.Payment):
 				refunds = append(refunds, t)
+			case t.Payment.Terms.Agreed().ID != "":
+				agreed = append(agreed, t)
 			}
 		}
 		page = slices.DeleteFunc(page, func(t ops.Transfer) bool { return t.Payment == nil })
@@ -54,6 +56,9 @@ func (r *run) recoverPayments(ctx context.Context) error {
 	}
 	// Reservations come last, because their originals must be back. An original that is still missing then has expired.
 	service := refund.New(r.engine, nil, archive.New(r.old, 0, time.Now), time.Now)
+	for _, t := range agreed {
+		r.countForEver(ctx, t)
+	}
 	for _, t := range refunds {
 		r.countForEver(ctx, t)
 		r.reserve(ctx, service, t)
@@ -129,7 +134,7 @@ func (r *run) reserve(ctx context.Context, service *refund.Service, t ops.Transf
 
 // countForEver counts a start against a limit that never expires. The payment's audit does so too, but a new start could come first.
 func (r *run) countForEver(ctx context.Context, t ops.Transfer) {
-	if !starts.CountsForEver(t.Payment.Terms) || payment.WasStopped(t.Payment) {
+	if !t.Payment.Terms.CountsForEver() || payment.WasStopped(t.Payment) {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)

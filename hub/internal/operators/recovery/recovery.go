@@ -48,6 +48,8 @@ type Report struct {
 	// Batches were recreated, and LostBatches could not be.
 	Batches     int    `json:"batches"`
 	LostBatches []Item `json:"lostBatches,omitempty"`
+	// LostAgreements were opened after the backup.
+	LostAgreements []Item `json:"lostAgreements,omitempty"`
 	// Decisions counts the DMN files that were deployed again. LostModels must be deployed before the restored work continues.
 	Decisions  int    `json:"decisions"`
 	LostModels []Item `json:"lostModels,omitempty"`
@@ -71,7 +73,7 @@ func (r Report) String() string {
 
 // NotRecovered lists all that needs an operator.
 func (r Report) NotRecovered() []Item {
-	return slices.Concat(r.LostModels, r.Failed, r.Released, r.LostBatches)
+	return slices.Concat(r.LostModels, r.Failed, r.Released, r.LostBatches, r.LostAgreements)
 }
 
 // Item is a payment that needs an operator, with its recorded state.
@@ -180,7 +182,7 @@ func Run(ctx context.Context, engine *sdk.Client, old *ops.Store, backupTime tim
 	steps := []func(context.Context) error{
 		r.checkStore, r.recoverModels, r.recoverSettings, r.recoverKeys, r.recoverWebhooks,
 		r.recoverPayments, r.recoverCancellations, r.recoverRefusals, r.recoverBatchRecords, r.recoverBatches, r.recoverPauses,
-		r.recoverRowMarks, r.recoverExceptions, r.recoverCallbacks,
+		r.recoverAgreements, r.recoverRowMarks, r.recoverExceptions, r.recoverCallbacks,
 	}
 	for _, step := range steps {
 		if err = step(ctx); err != nil {

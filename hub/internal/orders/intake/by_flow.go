@@ -13,8 +13,8 @@ import (
 type FlowOrder struct {
 	Order
 	Start payment.Start
-	// PayerSystem is the further account system that has the payer's account, if a leg has recorded one.
-	PayerSystem string
+	// PayerSystem and PayeeSystem are the further account systems that have the parties' accounts, if those are recorded.
+	PayerSystem, PayeeSystem string
 	// Reserve is called once the order is routed and valid, so that a rejected one reserves nothing.
 	Reserve func(context.Context) error
 }
@@ -34,7 +34,10 @@ func (s *Service) SubmitForFlow(ctx context.Context, o FlowOrder) error {
 	if r.Observed != nil { // A flow without legs would not hold the payment to its authority.
 		requireLegs(&r, o.Tenant)
 	}
-	r.Once.BodyHash = Hash(o.Content)
+	if o.Start.Agreed.Payee != "" && r.Terms.PayeeRail != "" { // The tenant's own account is not reached over its scheme.
+		r.keepAt(o.Tenant.ID)
+	}
+	r.Once.BodyHash, r.Terms.PayeeSystem = Hash(o.Content), o.PayeeSystem
 	r.Terms.Start, r.Terms.PayerSystem, r.Terms.PinnedPayer.Account = &o.Start, o.PayerSystem, o.Payer.ID
 	r.Validate = func(ctx context.Context, t payment.Terms) error {
 		if err := s.checkFit(ctx, o.Order, t); err != nil {

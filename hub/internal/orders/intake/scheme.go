@@ -92,10 +92,15 @@ func (s *Starter) bypassScheme(ctx context.Context, r *Request) error {
 	if own, err := s.OwnCustomer(ctx, owner.ID, payee, r.Terms.Amount.Currency); !own {
 		return err
 	}
-	r.Once.ProcessID, r.Observed = contract.PaymentBetweenAccounts, nil
-	r.Terms.PayeeTenant, r.Terms.PayeeRail = owner.ID, ""
-	r.Terms.Route, r.Terms.Reroute = nil, false
+	r.keepAt(owner.ID)
 	return nil
+}
+
+// keepAt turns a payout into a transfer between two accounts of a tenant.
+func (r *Request) keepAt(tenantID string) {
+	r.Once.ProcessID, r.Observed = contract.PaymentBetweenAccounts, nil
+	r.Terms.PayeeTenant, r.Terms.PayeeRail = tenantID, ""
+	r.Terms.Route, r.Terms.Reroute = nil, false
 }
 
 // isPlainTransfer is false if another rail, a decision, a conversion, a request to pay or an earlier payment has chosen the way.

@@ -33,7 +33,7 @@ func (c Counter) Forget(ctx context.Context, p *payment.Payment) error {
 
 // DropAborted frees what an ABORTED payment has used of a limit that never expires. It is idempotent.
 func (c Counter) DropAborted(ctx context.Context, p *payment.Payment) error {
-	if !CountsForEver(p.Terms) {
+	if !p.Terms.CountsForEver() {
 		return nil
 	}
 	drop := func(l velocity.Limits, ctx context.Context, p *payment.Payment, counted payment.Spender) (*payment.Rejection, error) {
@@ -41,11 +41,6 @@ func (c Counter) DropAborted(ctx context.Context, p *payment.Payment) error {
 	}
 	_, err := c.apply(ctx, p, drop)
 	return err
-}
-
-// CountsForEver reports whether a payment counts against a limit that never expires.
-func CountsForEver(t payment.Terms) bool {
-	return t.Start != nil && velocity.Period(t.Start.Grant.Period) == velocity.Ever
 }
 
 type limitCheck func(velocity.Limits, context.Context, *payment.Payment, payment.Spender) (*payment.Rejection, error)
@@ -69,15 +64,19 @@ func (c Counter) apply(ctx context.Context, p *payment.Payment, check limitCheck
 		counted, subject = []string{t.Granted().Grant, t.Payer.ID, t.Payee.ID}, "of the grant "+t.Granted().Grant
 	}
 	period := "for the " + granted.Period
-	if CountsForEver(t) { // Another fixed account, or another attribute, does not start the count again.
+	if t.CountsForEver() { // Another fixed account, or another attribute, does not start the count again.
 		counted, period = []string{t.Granted().Grant, t.Granted().PartyAccount}, "for this account"
+	}
+	agreed := t.Agreed()
+	if agreed.ID != "" { // All agreements of a holder share the count.
+		counted, subject = []string{"agreement", granted.Process, agreed.Grant, agreed.Holder}, "of the grant "+agreed.Grant
 	}
 	limits := velocity.Limits{Engine: c.Engine, Zone: zone, List: []velocity.Limit{limit}, Heads: c.Heads}
 	rejection, err := check(limits, ctx, p, payment.Spender{Account: strings.Join(counted, "\x00")})
 	if rejection != nil {
 		rejection.Reason = "the payment would exceed the limit " + subject + " " + period
 	}
-	if rejection != nil && t.IsGranted() { // It is no fault of the account that pays.
+	if rejection != nil && (t.IsGranted() || agreed.ID != "") { // It is no fault of the account that pays.
 		rejection.Step = payment.StepFlow
 	}
 	return rejection, err

@@ -70,7 +70,7 @@ func (s *Service) serve(ctx context.Context, job sdk.Job[input]) sdk.Outcome[Out
 		started, err = s.start(ctx, Job{job.JobInfo, job.Variables.Origin}, r, "")
 	}
 	if rejected := rejectionOf(err); rejected != nil {
-		if r.Grant != "" && !isInPayment {
+		if r.Grant != "" && !isInPayment && job.Variables.Origin.API != journal.APIProcess {
 			if err := s.noteRejection(ctx, Job{job.JobInfo, job.Variables.Origin}, r, rejected); err != nil {
 				return failure[Output](err)
 			}
@@ -91,7 +91,11 @@ func (s *Service) serve(ctx context.Context, job sdk.Job[input]) sdk.Outcome[Out
 			return s.keepWaiting(started)
 		}
 	}
-	return sdk.Done(Output{Report: report(payment.AttemptOf(started)), Started: resultOf(started)})
+	result := resultOf(started)
+	if result.Refunded, err = s.refunded(ctx, started); err != nil {
+		return failure[Output](err)
+	}
+	return sdk.Done(Output{Report: report(payment.AttemptOf(started)), Started: result})
 }
 
 // rejectedAttempt describes a start that has ordered nothing. Its request may be invalid in any way.

@@ -1,7 +1,6 @@
 package starts
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -30,10 +29,14 @@ type namedStart struct {
 	view    sdk.InstanceView
 }
 
-var errNoNamedGrant = incident("only a payment's own flow and its committed hooks may name a grant, and no process that they call")
+var errNoNamedGrant = incident(
+	"only a payment's own flow, its committed hooks and an agreement may name a grant, and no process that they call")
 
 // startNamed is [Service.start] for a request that names a grant.
 func (s *Service) startNamed(ctx context.Context, job Job, r Request) (*payment.Payment, error) {
+	if r.MaxFees != "" {
+		return nil, reject(contract.CodeInvalidRequest, "the named grant of a payment has no fees: remove request.maxFees")
+	}
 	for {
 		n, err := s.readParent(ctx, job, r)
 		if err != nil {
@@ -106,14 +109,19 @@ func (n namedStart) findOrSubmit(ctx context.Context) (*payment.Payment, error) 
 	return started, err
 }
 
-// isSame reports whether a payment is the one that the request orders. After a restore, the flow may compute its amount from a balance
-// which that very payment has changed.
+// isSame reports whether a payment is the one that the request orders.
 func (n namedStart) isSame(started *payment.Payment) bool {
-	isRestore := func(e sdk.JournalEntry) bool { return e.Kind == record.JournalRestored }
-	if slices.ContainsFunc(n.view.Journal, isRestore) || started.History.AuditedUntil > 0 {
+	if wasRestored(n.view, started) {
 		return started.Terms.Granted().Grant == n.request.Grant
 	}
-	return bytes.Equal(started.Terms.Key.BodyHash, intake.Hash(n.request.Content()))
+	return n.request.hasOrdered(started)
+}
+
+// wasRestored reports whether a start may run again after a restore. Its process may then compute the amount from a balance which that
+// very payment has changed.
+func wasRestored(starter sdk.InstanceView, started *payment.Payment) bool {
+	isRestore := func(e sdk.JournalEntry) bool { return e.Kind == record.JournalRestored }
+	return slices.ContainsFunc(starter.Journal, isRestore) || started.History.AuditedUntil > 0
 }
 
 func (n namedStart) submit(ctx context.Context, a authority, id string) error {

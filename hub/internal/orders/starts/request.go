@@ -1,9 +1,9 @@
 // Package starts serves the tasks payhub.payment.start and payhub.payment.repeat, by which a flow orders a further payment.
 //
 // A start needs an authority. A payment's flow passes on one of that payment's credits, and reserves from it as a correction does, or
-// it names one of its tenant's grants. So does a committed hook, whose subject has its tenant and its payment. Any other process needs
-// a grant without a name. The tenant and the payer come from that authority, and the payment's id from how the engine has started the
-// instance, so no variable can choose any of them. See docs/adr/0061-started-payments.md.
+// it names one of its tenant's grants. So do a committed hook and an agreement, whose subjects have their tenants and their parties.
+// Any other process needs a grant without a name. The tenant and the payer come from that authority, and the payment's id from how the
+// engine has started the instance, so no variable can choose any of them. See docs/adr/0061-started-payments.md.
 package starts
 
 import (
@@ -100,10 +100,10 @@ func (r Request) validate() error {
 
 // checkOnlyAmount rejects a request that seems to choose what its named grant does.
 func (r Request) checkOnlyAmount() error {
-	r.Name, r.Grant, r.Amount, r.Currency, r.Description, r.Wait = "", "", "", "", "", false
+	r.Name, r.Grant, r.Amount, r.Currency, r.Description, r.MaxFees, r.Wait = "", "", "", "", "", "", false
 	if r != (Request{}) {
-		return reject(contract.CodeInvalidRequest, "a named grant chooses both accounts and has no fees: "+
-			"remove request.payee, payeeName, bankCode, payer, leg and maxFees")
+		return reject(contract.CodeInvalidRequest, "a named grant chooses both accounts: "+
+			"remove request.payee, payeeName, bankCode, payer and leg")
 	}
 	return nil
 }
@@ -113,6 +113,11 @@ func (r Request) Content() []byte {
 	r.Amount, r.MaxFees, r.Wait = plain(r.Amount), plain(r.MaxFees), false
 	text, _ := json.Marshal(r) // It was decoded from JSON.
 	return text
+}
+
+// hasOrdered reports whether a payment has the request's terms.
+func (r Request) hasOrdered(started *payment.Payment) bool {
+	return bytes.Equal(started.Terms.Key.BodyHash, intake.Hash(r.Content()))
 }
 
 // plain drops the trailing zeros of a decimal. Any other text stays as it is, and is rejected as an amount.
@@ -156,6 +161,10 @@ type Plan struct {
 	Payer  payment.Leg
 	Amount money.Amount
 	Start  payment.Start
+	// Payee is the zero value unless a grant has chosen it. PayeeSystem has its account, if that is the tenant's own.
+	Payee       contract.Party
+	PayeeSystem string
+	From, To    payment.Profile
 }
 
 // ID returns the id of a started payment. origin names the flow's run. No entrance derives an id in this namespace.

@@ -1,7 +1,6 @@
 package starts
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -57,14 +56,23 @@ type authority struct {
 	reserve func(ctx context.Context, p Plan) error
 	// recurs is true if a later instance may have the same origin.
 	recurs bool
+	// isSame reports whether a payment is the one that a request orders. If it is nil, all terms must be the same.
+	isSame func(started *payment.Payment, r Request) bool
+}
+
+func (a authority) hasOrdered(started *payment.Payment, r Request) bool {
+	if a.isSame != nil {
+		return a.isSame(started, r)
+	}
+	return r.hasOrdered(started)
 }
 
 // start returns the payment of a request, and starts it unless it exists. tenant is the one that the job expects, if it names any.
 func (s *Service) start(ctx context.Context, job Job, r Request, tenant string) (*payment.Payment, error) {
-	if r.Grant != "" {
+	if r.Grant != "" && job.Origin.API != journal.APIProcess {
 		return s.startNamed(ctx, job, r)
 	}
-	a, err := s.authorityOf(ctx, job)
+	a, err := s.authorityOf(ctx, job, r)
 	if err != nil {
 		return nil, err
 	}
@@ -78,7 +86,7 @@ func (s *Service) start(ctx context.Context, job Job, r Request, tenant string) 
 			started, err = s.find(ctx, a, id)
 		}
 	}
-	if errors.Is(err, sdk.ErrKeyReused) || err == nil && !bytes.Equal(started.Terms.Key.BodyHash, intake.Hash(r.Content())) {
+	if errors.Is(err, sdk.ErrKeyReused) || err == nil && !a.hasOrdered(started, r) {
 		return nil, OtherTerms(r.Name)
 	}
 	return started, err
@@ -122,26 +130,34 @@ func (s *Service) submit(ctx context.Context, job Job, a authority, r Request, i
 	if !known {
 		return incident("the tenant %s is not configured at this hub any more", a.tenant)
 	}
+	if plan.Payee == (contract.Party{}) {
+		plan.Payee, plan.To = r.Payee, payment.Profile{Name: r.PayeeName, BankCode: r.BankCode}
+	}
 	order := intake.Order{
 		Envelope: intake.Envelope{Tenant: owner, CreatedBy: "flow:" + job.ProcessID, Key: id, Content: r.Content(), Trace: job.Trace},
 		Kind:     payment.KindTransfer, API: journal.APITransfer,
-		Payer: contract.Party{Type: "ACCOUNT_ID", ID: plan.Payer.Account}, Payee: r.Payee, Amount: payment.Wire(plan.Amount),
+		Payer: contract.Party{Type: "ACCOUNT_ID", ID: plan.Payer.Account}, Payee: plan.Payee, Amount: payment.Wire(plan.Amount),
 		Instruction: payment.Instruction{
-			To: payment.Profile{Name: r.PayeeName, BankCode: r.BankCode}, Description: r.Description, Labels: payment.Labels{Reference: r.Name},
+			From: plan.From, To: plan.To, Description: r.Description, Labels: payment.Labels{Reference: r.Name},
 		},
 		Details: intake.Details{
 			Note: r.Description, TransactionType: fspiop.TransactionType{Scenario: "TRANSFER", Initiator: "PAYER", InitiatorType: "BUSINESS"},
 		},
 	}
 	return s.Orders.SubmitForFlow(ctx, intake.FlowOrder{
-		Order: order, Start: plan.Start, PayerSystem: plan.Payer.System,
+		Order: order, Start: plan.Start, PayerSystem: plan.Payer.System, PayeeSystem: plan.PayeeSystem,
 		Reserve: func(ctx context.Context) error { return a.reserve(ctx, plan) },
 	})
 }
 
-func (s *Service) authorityOf(ctx context.Context, job Job) (authority, error) {
+func (s *Service) authorityOf(ctx context.Context, job Job, r Request) (authority, error) {
 	if job.Origin.Root == 0 {
 		return authority{}, incident("the job has no origin, so the authority for its payment is unknown")
+	}
+	if job.Origin.API == journal.APIProcess { // The recovery may yet cancel the instance, so this precedes its read.
+		if err := s.Orders.CheckRecovered(ctx); err != nil {
+			return authority{}, err
+		}
 	}
 	root, err := s.Client.LookupInstance(ctx, job.Origin.Root)
 	if err != nil {
@@ -149,6 +165,12 @@ func (s *Service) authorityOf(ctx context.Context, job Job) (authority, error) {
 	}
 	if parent := journal.WithLegs(root); parent != nil {
 		return s.creditOf(parent, root), nil
+	}
+	if _, isAgreement := journal.AgreementIn(root); isAgreement {
+		return s.agreementOf(job, root)
+	}
+	if r.Grant != "" {
+		return authority{}, errNoNamedGrant
 	}
 	return s.grantOf(job)
 }
@@ -239,16 +261,21 @@ func (s *Service) runs(ctx context.Context, job Job, version string) (bool, erro
 
 // firstUse returns when a payment's id was first asked for. The record is kept for ever, because the instance's own key expires.
 func (s *Service) firstUse(ctx context.Context, tenant, id string) (time.Time, error) {
-	uses := register.Register{Engine: s.Client, Key: sdk.OnceKey{Tenant: tenant, API: "flow.start", Key: id}}
-	if err := uses.Append(ctx, register.Pin()); err != nil {
-		return time.Time{}, err
-	}
-	entries, err := uses.Read(ctx)
+	entries, err := pinned(ctx, register.Register{Engine: s.Client, Key: sdk.OnceKey{Tenant: tenant, API: "flow.start", Key: id}})
 	if err != nil {
 		return time.Time{}, err
 	}
-	if len(entries) == 0 {
-		return time.Time{}, errors.New("the record of the start cannot be read yet")
-	}
 	return entries[0].At, nil
+}
+
+// pinned keeps a register for ever, and returns its entries. The first has the time of the first call.
+func pinned(ctx context.Context, r register.Register) ([]sdk.JournalEntry, error) {
+	if err := r.Append(ctx, register.Pin()); err != nil {
+		return nil, err
+	}
+	entries, err := r.Read(ctx)
+	if err == nil && len(entries) == 0 {
+		err = errors.New("the record of the first use cannot be read yet")
+	}
+	return entries, err
 }

@@ -14,7 +14,7 @@ import (
 
 // End is a fixed account, the account of a payment's party, or the one that an attribute of that account names.
 type End struct {
-	// Party is the id of the party's leg. It is empty for a fixed account.
+	// Party is the id of the party's leg. In an agreement it is holder or counterparty. It is empty for a fixed account.
 	Party     string
 	Attribute string
 	// account and system are those of a fixed account.

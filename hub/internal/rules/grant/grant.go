@@ -15,11 +15,11 @@ import (
 	"github.com/payhub/payhub/internal/payment"
 )
 
-// Grant lets the flow or a committed hook of a payment move money for one of its parties.
+// Grant lets the flow or a committed hook of a payment move money for one of its parties, or an agreement for its holder.
 type Grant struct {
 	Name     string
 	From, To End
-	// Most bounds the starts of one payment.
+	// Most bounds the starts of one payment, or each start of an agreement.
 	Most  money.Amount
 	Limit payment.GrantLimit
 }
@@ -37,7 +37,8 @@ func (g Grant) PassesOnCredit() bool { return g.From == End{Party: payment.Payee
 type Set struct {
 	grants map[key]Grant
 	// unnamed are by process id.
-	unnamed map[string][]Unnamed
+	unnamed    map[string][]Unnamed
+	agreements map[process][]Grant
 	// pooled says for each suspense and escrow account which of the two it is.
 	pooled map[account]string
 }
@@ -55,7 +56,7 @@ func IsNamed(g config.Grant) bool {
 // NewSet validates the tenants' grants. retention is the engine's, which must outlast a limit's period. checkPayee validates an
 // identifier as a payment's entrance would.
 func NewSet(tenants []config.Tenant, retention time.Duration, checkPayee func(config.GrantedPayee) error) (Set, error) {
-	set := Set{grants: map[key]Grant{}, unnamed: map[string][]Unnamed{}, pooled: map[account]string{}}
+	set := Set{grants: map[key]Grant{}, unnamed: map[string][]Unnamed{}, pooled: map[account]string{}, agreements: map[process][]Grant{}}
 	for _, t := range tenants {
 		for _, id := range t.SuspenseAccounts {
 			set.pooled[account{t.ID, id}] = "a suspense account"
@@ -78,6 +79,8 @@ func NewSet(tenants []config.Tenant, retention time.Duration, checkPayee func(co
 	return set, nil
 }
 
+var errSameName = errors.New("an earlier grant has the same name and process")
+
 var validName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9_-]{0,31}$`)
 
 func (s Set) addNamed(t config.Tenant, written config.Grant, retention time.Duration) (err error) {
@@ -87,17 +90,20 @@ func (s Set) addNamed(t config.Tenant, written config.Grant, retention time.Dura
 	case !validName.MatchString(g.Name):
 		return errors.New("name must have 1 to 32 letters, digits, hyphens and underscores")
 	case written.Process == "":
-		return errors.New("set process to the id of the payment's flow or committed hook")
+		return errors.New("set process to the id of the payment's flow, the committed hook or the agreement")
 	case written.Version != "", written.Payer != "", len(written.Payees) > 0:
 		return errors.New("a grant with a name has from and to, and no version, payer or payees")
 	case isTaken:
-		return errors.New("an earlier grant has the same name and process")
+		return errSameName
 	}
 	if g.Limit, err = limitOf(t, written, retention); err != nil {
 		return err
 	}
 	if g.Most, err = money.Parse(written.Most, written.Limit.Currency); err != nil {
 		return fmt.Errorf("most: %w", err)
+	}
+	if written.IsOfAgreement() {
+		return s.addOfAgreement(t, written, g)
 	}
 	if g.From, err = s.endOf(t, written.From); err != nil {
 		return fmt.Errorf("from: %w", err)

@@ -29,7 +29,7 @@ import (
 type Period string
 
 // Ever is the period of a named grant's limit that never starts again.
-const Ever Period = "ever"
+const Ever Period = payment.PeriodEver
 
 // Periods has the greatest length of each calendar period.
 var Periods = map[Period]time.Duration{"hour": 2 * time.Hour, "day": 25 * time.Hour, "week": 169 * time.Hour, "month": 745 * time.Hour}

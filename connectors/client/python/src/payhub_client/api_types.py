@@ -374,6 +374,8 @@ class Problem(Message):
 class ProcessRequest(Message):
     variables: dict[str, Any] | None = None
     """The variables of the new instance."""
+    holder: PartyRequest | None = None
+    counterparty: PartyRequest | None = None
 
 
 class ProductStart(Message):
@@ -457,6 +459,8 @@ class StartProcessResponse(Message):
     """The id of the process."""
     version: int
     """The version that it runs."""
+    agreement: str | None = None
+    """The id of the agreement, if the instance is one."""
 
 
 class StatementEntry(Message):
@@ -513,6 +517,19 @@ class WebhookRequest(Message):
     """A response with the status 410 disables the webhook."""
     headers: dict[str, str] | None = None
     """Further headers of each delivery, such as the receiver's `Authorization`. The hub stores their values encrypted, and never shows them. Together with `url`, they may have about 600 bytes."""
+
+
+class Agreement(Message):
+    id: str
+    """The id of the agreement."""
+    process: str
+    """The id of its process."""
+    holder: Party
+    account: str
+    """The id of the holder's account. It never changes."""
+    counterparty: Party | None = None
+    state: str
+    """Only an ACTIVE agreement starts payments. Values: ACTIVE, COMPLETED, CANCELLED."""
 
 
 class Batch(Message):

@@ -42,6 +42,14 @@ class Routes(Transport):
         """Start a granted process: POST /v1/processes/{process}/instances."""
         return self._send(Call("POST", path_of("processes", process, "instances"), key=idempotency_key, body=request.to_wire() if request else {}), message(api.StartProcessResponse))
 
+    def agreements(self, **query: str) -> Iterator[api.Agreement]:
+        """List agreements: GET /v1/agreements. The query may have account, limit."""
+        return self._items(Call("GET", path_of("agreements"), query=query), api.Agreement)
+
+    def cancel_agreement(self, id: str) -> api.Agreement:
+        """Cancel an agreement: POST /v1/agreements/{id}/cancel."""
+        return self._send(Call("POST", path_of("agreements", id, "cancel")), message(api.Agreement))
+
     def party(self, party_type: str, party_id: str, **query: str) -> api.Party:
         """Look up a name: GET /v1/parties/{type}/{id}. The query may have subId, institution, currency, bankCode."""
         return self._send(Call("GET", path_of("parties", party_type, party_id), query=query), message(api.Party))
@@ -155,6 +163,14 @@ class AsyncRoutes(AsyncTransport):
     async def start_process(self, process: str, idempotency_key: str, request: api.ProcessRequest | None = None) -> api.StartProcessResponse:
         """Start a granted process: POST /v1/processes/{process}/instances."""
         return await self._send(Call("POST", path_of("processes", process, "instances"), key=idempotency_key, body=request.to_wire() if request else {}), message(api.StartProcessResponse))
+
+    def agreements(self, **query: str) -> AsyncIterator[api.Agreement]:
+        """List agreements: GET /v1/agreements. The query may have account, limit."""
+        return self._items(Call("GET", path_of("agreements"), query=query), api.Agreement)
+
+    async def cancel_agreement(self, id: str) -> api.Agreement:
+        """Cancel an agreement: POST /v1/agreements/{id}/cancel."""
+        return await self._send(Call("POST", path_of("agreements", id, "cancel")), message(api.Agreement))
 
     async def party(self, party_type: str, party_id: str, **query: str) -> api.Party:
         """Look up a name: GET /v1/parties/{type}/{id}. The query may have subId, institution, currency, bankCode."""

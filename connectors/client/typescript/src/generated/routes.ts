@@ -45,6 +45,16 @@ export class Routes extends Transport {
     return this.call({ method: "POST", path: pathOf("processes", process, "instances"), idempotencyKey, body });
   }
 
+  /** List agreements: GET /v1/agreements. The query may have account, limit. */
+  agreements(query: Query = {}): AsyncGenerator<api.Agreement> {
+    return this.items({ method: "GET", path: pathOf("agreements"), query });
+  }
+
+  /** Cancel an agreement: POST /v1/agreements/{id}/cancel. */
+  async cancelAgreement(id: string): Promise<api.Agreement> {
+    return this.call({ method: "POST", path: pathOf("agreements", id, "cancel") });
+  }
+
   /** Look up a name: GET /v1/parties/{type}/{id}. The query may have subId, institution, currency, bankCode. */
   async party(partyType: string, partyId: string, query: Query = {}): Promise<api.Party> {
     return this.call({ method: "GET", path: pathOf("parties", partyType, partyId), query });

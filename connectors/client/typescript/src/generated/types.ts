@@ -18,6 +18,18 @@ export interface components {
             /** @description A code of ISO 3166-1. */
             country: string;
         };
+        Agreement: {
+            /** @description The id of the agreement. */
+            id: string;
+            /** @description The id of its process. */
+            process: string;
+            holder: components["schemas"]["Party"];
+            /** @description The id of the holder's account. It never changes. */
+            account: string;
+            counterparty?: components["schemas"]["Party"];
+            /** @description Only an ACTIVE agreement starts payments. Values: ACTIVE, COMPLETED, CANCELLED. */
+            state: string;
+        };
         Balance: {
             /** @description The id of the account in its account system. */
             account: string;
@@ -593,6 +605,8 @@ export interface components {
             variables?: {
                 [key: string]: unknown;
             };
+            holder?: components["schemas"]["PartyRequest"];
+            counterparty?: components["schemas"]["PartyRequest"];
         };
         Product: {
             /** @description The id of the process or the decision, such as `cashback`. */
@@ -692,6 +706,8 @@ export interface components {
             process: string;
             /** @description The version that it runs. */
             version: number;
+            /** @description The id of the agreement, if the instance is one. */
+            agreement?: string;
         };
         StatementEntry: {
             /** @description The id of the payment. */
@@ -765,6 +781,7 @@ export interface components {
     pathItems: never;
 }
 export type Address = components['schemas']['Address'];
+export type Agreement = components['schemas']['Agreement'];
 export type Balance = components['schemas']['Balance'];
 export type Batch = components['schemas']['Batch'];
 export type BatchCounts = components['schemas']['BatchCounts'];

@@ -245,7 +245,9 @@ paths:
       tags: [payments]
       summary: Start a granted process
       description: |
-        Starts the latest version of a process that the tenant has granted payments, once for each key. A key that is limited to accounts gets 403.
+        Starts the latest version of a process that the tenant has granted payments, once for each key.
+        If its grants name `holder` or `counterparty`, that opens an agreement. A key that is limited to accounts can open one for its own
+        account, if every grant of the process pays from the holder. Otherwise it gets 403.
       parameters:
         - $ref: '#/components/parameters/Tenant'
         - {name: process, in: path, required: true, description: The id of the process., schema: {type: string, minLength: 1}, example: bonus}
@@ -270,6 +272,44 @@ paths:
                   id: {type: string, description: The key of the process instance.}
                   process: {type: string, description: The id of the process.}
                   version: {type: integer, description: The version that it runs.}
+                  agreement: {type: string, description: 'The id of the agreement, if the instance is one.'}
+        default: {$ref: '#/components/responses/Problem'}
+  /v1/agreements:
+    get:
+      operationId: listAgreements
+      tags: [payments]
+      summary: List agreements
+      description: |
+        The newest comes first, and a list may be a moment behind. A key with limited accounts sees the agreements that those hold.
+      parameters:
+        - $ref: '#/components/parameters/Tenant'
+        - {name: account, in: query, description: Only the agreements whose holder has the account with this id., schema: {type: string}}
+        - {name: after, in: query, description: The `next` of the previous page., schema: {$ref: '#/components/schemas/Cursor'}}
+        - {name: limit, in: query, description: The size of a page., schema: {type: integer, minimum: 1, maximum: 200, default: 50}}
+      responses:
+        '200':
+          description: A page of agreements.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/AgreementList'}
+        default: {$ref: '#/components/responses/Problem'}
+  /v1/agreements/{id}/cancel:
+    post:
+      operationId: cancelAgreement
+      tags: [payments]
+      summary: Cancel an agreement
+      description: |
+        Stops its later payments. Those that have started continue. A COMPLETED agreement is a 409.
+        A key with limited accounts can cancel only what it has opened.
+      parameters:
+        - $ref: '#/components/parameters/Tenant'
+        - {name: id, in: path, required: true, description: The `id` of an agreement., schema: {type: string, minLength: 1}}
+      responses:
+        '200':
+          description: The cancelled agreement.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Agreement'}
         default: {$ref: '#/components/responses/Problem'}
   /v1/parties/{type}/{id}:
     get:
@@ -1007,6 +1047,29 @@ components:
       description: What a granted process starts with.
       properties:
         variables: {type: object, additionalProperties: true, description: The variables of the new instance.}
+        holder: {$ref: '#/components/schemas/PartyRequest', description: The tenant's customer who holds the agreement. Its account is found once.}
+        counterparty: {$ref: '#/components/schemas/PartyRequest', description: The party that the agreement pays. It is routed for each payment.}
+    Agreement:
+      type: object
+      description: A process that pays for one customer, such as a standing order or a loan.
+      required: [id, process, holder, account, state]
+      properties:
+        id: {type: string, description: The id of the agreement.}
+        process: {type: string, description: The id of its process.}
+        holder: {$ref: '#/components/schemas/Party', description: The customer who holds it.}
+        account: {type: string, description: The id of the holder's account. It never changes.}
+        counterparty: {$ref: '#/components/schemas/Party', description: The party that it pays.}
+        state: {$ref: '#/components/schemas/AgreementState'}
+    AgreementState:
+      type: string
+      description: Only an ACTIVE agreement starts payments.
+      enum: [ACTIVE, COMPLETED, CANCELLED]
+    AgreementList:
+      type: object
+      required: [items]
+      properties:
+        items: {type: array, items: {$ref: '#/components/schemas/Agreement'}, description: 'The agreements, with the newest first.'}
+        next: {type: string, description: Pass it as `after` to get the next page. The last page has none.}
     RefundRequest:
       type: object
       additionalProperties: false

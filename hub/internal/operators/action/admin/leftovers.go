@@ -23,7 +23,7 @@ type Leftovers struct {
 	More bool `json:"more"`
 }
 
-// Leftover is a webhook, a batch or a payment.
+// Leftover is a webhook, a batch, an agreement or a payment.
 type Leftover struct {
 	Kind   string `json:"kind"`
 	ID     string `json:"id"`
@@ -48,8 +48,12 @@ func (k *Kinds) Leftovers(ctx context.Context, tenant, creator string) (Leftover
 	if err != nil {
 		return Leftovers{}, err
 	}
+	agreements, err := k.activeAgreements(ctx, tenant, creator)
+	if err != nil {
+		return Leftovers{}, err
+	}
 	payments, err := k.Orders.Waiting(ctx, tenant, creator, action.MaxTargets+1)
-	all = append(all, batches...)
+	all = append(append(all, batches...), agreements...)
 	for _, p := range payments {
 		detail := fmt.Sprintf("%s %s, %s", p.Amount, p.Currency, waitOf(p, k.Orders.Now()))
 		all = append(all, Leftover{"payment", p.ID, detail, contract.ActionTarget{Tenant: tenant, TransactionID: p.ID}})

@@ -26,7 +26,8 @@ func (k *Kinds) StopKey() action.Kind[KeyStop] {
 		},
 		Plan: k.planKeyStop,
 		Effect: action.Fixed(
-			"the key's webhooks are disabled, and its payments and the rows of its batches are cancelled unless they have been sent"),
+			"the key's webhooks are disabled, and its payments and the rows of its batches are cancelled unless they have been sent; " +
+				"its agreements are cancelled"),
 		Run: k.stop,
 	}
 }
@@ -41,7 +42,7 @@ func (k *Kinds) planKeyStop(ctx context.Context, _ action.Caller, r KeyStop) (ac
 	return plan, err
 }
 
-// stop disables a webhook, or cancels a batch or a payment.
+// stop disables a webhook, or cancels a batch, an agreement or a payment.
 func (k *Kinds) stop(ctx context.Context, a contract.OperatorAction, t contract.ActionTarget) (contract.ActionItem, error) {
 	switch {
 	case k.Webhooks == nil:
@@ -50,6 +51,8 @@ func (k *Kinds) stop(ctx context.Context, a contract.OperatorAction, t contract.
 		return k.disable(ctx, a, t)
 	case t.Batch != "":
 		return k.cancelBatch(ctx, a, t)
+	case t.Instance != 0:
+		return k.cancelAgreement(ctx, a, t)
 	}
 	err := k.Orders.Cancel(ctx, t.Tenant, t.TransactionID, a.By)
 	if problem, ok := errors.AsType[*rest.Problem](err); ok {

@@ -59,6 +59,21 @@ public abstract class Routes {
     return transport.one(new Call("POST", Call.path("processes", process, "instances"), Map.of(), idempotencyKey, body, List.of()), StartProcessResponse.class);
   }
 
+  /** List agreements: GET /v1/agreements. The query may have account, limit. */
+  public Iterable<Agreement> agreements() {
+    return transport.items(new Call("GET", Call.path("agreements"), Map.of(), null, null, List.of()), Agreement.class);
+  }
+
+  /** List agreements: GET /v1/agreements. The query may have account, limit. */
+  public Iterable<Agreement> agreements(Map<String, String> query) {
+    return transport.items(new Call("GET", Call.path("agreements"), query, null, null, List.of()), Agreement.class);
+  }
+
+  /** Cancel an agreement: POST /v1/agreements/{id}/cancel. */
+  public Agreement cancelAgreement(String id) {
+    return transport.one(new Call("POST", Call.path("agreements", id, "cancel"), Map.of(), null, null, List.of()), Agreement.class);
+  }
+
   /** Look up a name: GET /v1/parties/{type}/{id}. The query may have subId, institution, currency, bankCode. */
   public Party party(String partyType, String partyId) {
     return transport.one(new Call("GET", Call.path("parties", partyType, partyId), Map.of(), null, null, List.of()), Party.class);
