@@ -6,6 +6,14 @@ type ActionEffect struct {
 	// Attempts name the operations, submissions or files whose outcome the action decides.
 	Attempts []string        `json:"attempts,omitempty"`
 	Warnings []EffectWarning `json:"warnings,omitempty"`
+
+	// Fees are what the parties pay on top of the movements. An approval depends on them only if Priced is true, because an earlier
+	// release has stored effects without them.
+	Fees   []EffectMovement `json:"fees,omitempty"`
+	Priced bool             `json:"priced,omitempty"`
+	// Notes complete the movements, for example with balances. Failure says why the action would fail now. An approval depends on neither.
+	Notes   []Fact `json:"notes,omitempty"`
+	Failure Fact   `json:"failure,omitzero"`
 }
 
 // EffectMovement is money that goes from one party to another.

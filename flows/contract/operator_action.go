@@ -140,7 +140,8 @@ type ActionDetails struct {
 	Settle    InboxAction     `json:"settle,omitempty"`    // settle: what is done about the message
 	Attach    *Attachment     `json:"attach,omitempty"`    // settle by attaching: to whom
 
-	Pending  bool   `json:"pending,omitempty"`  // decide: the operation is pending at its provider, and not in doubt
+	PaymentDetails
+
 	Identity string `json:"identity,omitempty"` // confirm-move: the digest that names the new system
 
 	NewAccount *AccountDetails `json:"newAccount,omitempty"` // open-account
@@ -152,6 +153,13 @@ type ActionDetails struct {
 
 	Elements map[string]string `json:"elements,omitempty"`                          // migrate, move of a batch: target by source element id
 	Target   int64             `json:"targetProcessDefinitionKey,string,omitempty"` // migrate
+}
+
+// PaymentDetails are the details of the actions on payments and batches.
+type PaymentDetails struct {
+	Pending    bool  `json:"pending,omitempty"`    // decide: the operation is pending at its provider, and not in doubt
+	ReturnFees bool  `json:"returnFees,omitempty"` // refund: the payment's fees go back too
+	LeaveOut   []int `json:"leaveOut,omitempty"`   // approve-batch, approve-new-rows: the numbers of the rows that are not paid
 }
 
 // ApprovalMessage is the content of MessageOperatorApproval.
@@ -167,6 +175,14 @@ type Approval struct {
 	At      time.Time `json:"at"`
 	// Subject is as in [OperatorAction].
 	Subject string `json:"subject,omitempty"`
+	// LeaveOut has further rows of a batch that are not paid.
+	LeaveOut []int `json:"leaveOut,omitempty"`
+}
+
+// WithoutRows returns an action that also leaves some rows of its batch out.
+func (a OperatorAction) WithoutRows(rows []int) OperatorAction {
+	a.LeaveOut = slices.Compact(slices.Sorted(slices.Values(slices.Concat(a.LeaveOut, rows))))
+	return a
 }
 
 // Intervention is an operator's request to suspend or cancel a batch operation.
@@ -204,6 +220,13 @@ type ActionItem struct {
 	Detail string `json:"detail"`             // a sentence for a person
 	Gone   bool   `json:"gone,omitempty"`     // the engine had nothing, or nothing any more, that this could be done to
 	Refund string `json:"refundId,omitempty"` // refund: the transaction id of the refund
+	Fact   Fact   `json:"fact,omitzero"`      // what Detail says, as a code and fields
+}
+
+// Stating returns the item with its fact.
+func (i ActionItem) Stating(fact Fact) ActionItem {
+	i.Fact = fact
+	return i
 }
 
 // ActionState is where an action stands.

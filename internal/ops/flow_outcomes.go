@@ -14,6 +14,8 @@ type PaymentFilter struct {
 	// Flow is the id of the process that the payment's instance runs, and Version one of its versions.
 	Flow    string
 	Version int32
+	// ByHolder lets PartyID be the beginning of a holder's name too. Names are personal data, so the caller checks who is searching.
+	ByHolder bool
 }
 
 // ofFlow requires the process of a payment's instance, and its version unless that is 0.

@@ -71,10 +71,32 @@ func holderNames(holders ...string) (names []string) {
 	return names
 }
 
+const shortestName = 3
+
+// takeHolder returns the party of a filter as a folded name, and removes it there, if no payment has it as an identifier.
+func (s *Store) takeHolder(ctx context.Context, f *PaymentFilter) (string, error) {
+	name := strings.Join(foldName(f.PartyID), " ")
+	if !f.ByHolder || len(name) < shortestName || !strings.ContainsFunc(name, unicode.IsLetter) {
+		return "", nil
+	}
+	if used, err := s.namesInUse(ctx, []string{f.PartyID}); err != nil || len(used) > 0 {
+		return "", err
+	}
+	f.PartyID = ""
+	return name, nil
+}
+
+// ofHolder requires a payer or payee whose name has words that begin with a folded name.
+func (c *paymentCondition) ofHolder(s *Store, name string) {
+	const named = "SELECT instance_key FROM payment_names WHERE name >= ? AND name < ?"
+	bounds := []any{holderName + name, holderName + name + lastRune}
+	c.where("instance_key"+s.amongResults(named), bounds...)
+	c.lookups = append(c.lookups, lookup{query: named + " ORDER BY name", args: bounds})
+}
+
 // OfHolder returns the latest few payments of a payer or payee whose name has words that begin with a text. Names are personal data, so
 // the caller checks who is searching.
 func (p PaymentRecords) OfHolder(ctx context.Context, text string) ([]Transfer, error) {
-	const shortestName = 3
 	name := strings.Join(foldName(text), " ")
 	if len(name) < shortestName {
 		return nil, nil

@@ -60,6 +60,10 @@ func narrowSummary(d *TransferDetails, sight public.Sight, status contract.Statu
 		return
 	}
 	s.Receipt, s.DuplicateOf, s.ReasonCode = receiptOf(d.Legs), "", d.Code
+	s.PayeeHolder, s.Failure = "", Failure{}
+	if f := sight.Failure(status); f != nil && status.State == contract.Aborted {
+		s.Failure.Side = sides[f.Party]
+	}
 	if status.State == contract.InDoubt {
 		s.ReasonCode = doubtUnknown
 	}

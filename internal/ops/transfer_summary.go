@@ -6,6 +6,7 @@ import (
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/public"
 )
 
 // TransferSummary is what a list leads with. It has the same form for every flow.
@@ -13,14 +14,51 @@ type TransferSummary struct {
 	Kind      string `json:"kind"`
 	PayerName string `json:"payerName,omitempty"`
 	PayeeName string `json:"payeeName,omitempty"`
+	// PayeeHolder is the name that the rail has for the payee of a payout, if the caller has given another one.
+	PayeeHolder string `json:"holder,omitempty"`
 	// Receipt is the rail's reference for the payment.
 	Receipt string `json:"receipt,omitempty"`
 	// ReasonCode is the code of a rejection, or the cause of a doubt.
 	ReasonCode string `json:"reasonCode,omitempty"`
+	// Failure has the fields of a rejection.
+	Failure Failure `json:"failure,omitzero"`
 	// DuplicateOf is the payment that has the same receipt, or may have the same money.
 	DuplicateOf string `json:"duplicateOf,omitempty"`
 	// Undone is set if money has gone back. The store's queries know only the returns; the operations API adds the refunds.
 	Undone Undone `json:"undone,omitempty"`
+}
+
+// Failure says whose account has rejected a payment, and what was needed of it.
+type Failure struct {
+	// Side is payer or payee. It is empty if the cause is at neither's account.
+	Side string `json:"side,omitempty"`
+	// Debit is what the payer's account had to cover, and Fee the part of that which is fees.
+	Debit contract.Amount `json:"debit,omitzero"`
+	Fee   contract.Amount `json:"fee,omitzero"`
+	// Period names the payer's limit that the payment would have exceeded.
+	Period string `json:"period,omitempty"`
+}
+
+// sides has the side of each party of a [public.Failure].
+var sides = map[string]string{"from": "payer", "to": "payee"}
+
+// failureOf returns the whole failure of a payment with legs.
+func failureOf(p *payment.Payment) (f Failure) {
+	status := p.Status()
+	if status.State != contract.Aborted {
+		return f
+	}
+	f.Side = sides[public.Sight{Payer: true, Order: true}.Failure(status).Party]
+	if rejection := cmp.Or(p.Failure, p.Draft.Rejection); rejection != nil {
+		f.Period = rejection.Period
+	}
+	if payer := p.Leg(payment.PayerLeg); payer != nil && status.Code == contract.CodeInsufficientFunds && f.Side == "payer" {
+		f.Debit = payment.Wire(payer.Amount)
+		if fees := payment.PayersFees(p); fees.IsPositive() {
+			f.Fee = payment.Wire(fees)
+		}
+	}
+	return f
 }
 
 // Undone describes how the money of a COMMITTED payment has gone back.
@@ -75,6 +113,10 @@ func summaryOf(t *Transfer, f *facts) *TransferSummary {
 	}
 	stated := payment.Describe(p)
 	s.Kind, s.PayerName, s.PayeeName = string(p.Terms.KindOrDefault()), stated.Payer.Name, stated.Payee.Name
+	if payee := p.Leg(payment.PayeeLeg); payee != nil && payee.OnRail() && payee.Name != s.PayeeName {
+		s.PayeeHolder = payee.Name
+	}
+	s.Failure = failureOf(p)
 	s.Receipt = cmp.Or(receiptOf(t.Details.Legs), p.Terms.Received)
 	for _, c := range p.Claims {
 		if c.State != payment.ClaimWon {

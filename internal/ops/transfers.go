@@ -100,9 +100,16 @@ func (s *Store) OwnedTransfers(ctx context.Context, f PaymentFilter, p Page) (Li
 }
 
 func (s *Store) listTransfers(ctx context.Context, f PaymentFilter, owner string, p Page) (List[Transfer], error) {
+	holder, err := s.takeHolder(ctx, &f)
+	if err != nil {
+		return List[Transfer]{}, err
+	}
 	filter, err := f.condition(f.andCollections)
 	if err != nil {
 		return List[Transfer]{}, err
+	}
+	if holder != "" {
+		filter.ofHolder(s, holder)
 	}
 	if f.Flow != "" {
 		filter.ofFlow(f.Flow, f.Version)
@@ -125,6 +132,7 @@ func (s *Store) listTransfers(ctx context.Context, f PaymentFilter, owner string
 		matches := func(name string) bool { return name == reference }
 		found.Items = slices.DeleteFunc(found.Items, func(t Transfer) bool { return reference != "" && !t.mayBeFoundBy(ctx, matches) })
 	}
+	found.Items = slices.DeleteFunc(found.Items, func(t Transfer) bool { return holder != "" && !t.isVisible(ctx) })
 	found.Total = max(0, found.Total-int64(listed-len(found.Items)))
 	return found, err
 }

@@ -136,6 +136,8 @@ type Rejection struct {
 	Step string `json:"step,omitempty"`
 	// ByHook is true if a hook of a tenant gave the code and the reason, which the other tenant must not learn.
 	ByHook bool `json:"byHook,omitempty"`
+	// Period names the limit of the payer that the payment would exceed: hour, day, week or month.
+	Period string `json:"period,omitempty"`
 }
 
 // Leg finds a leg by its id, also a dropped one; nil if there is none.

@@ -10,6 +10,7 @@ const state = id => call('GET', `/api/v1/transfers/${id}`);
 /** Says why, in the dialog that is open, and waits for the answer. */
 export async function confirm(page, reason, answer = 'Completed') {
   await page.getByRole('dialog').getByLabel('Reason', { exact: true }).fill(reason);
+  await page.locator('dialog button[type=submit]:enabled').waitFor(); // Its preview is shown.
   await page.keyboard.press('Enter');
   await page.getByRole('status').getByText(answer, { exact: true }).first().waitFor();
 }

@@ -112,7 +112,11 @@ export function payroll() {
         /John.*must be a Kenyan number/, /Mary.*Same payee as row 5/,
       ]) await page.getByRole('row', { name }).waitFor();
     }
-    for (const risk of ['The preview has warnings.', 'Payees that could not be checked: 6.']) await grace.getByRole('list', { name: 'Risks' }).getByText(risk).waitFor();
+    await button(grace, 'Approve').click();
+    for (const risk of ['Rows that the rail will reject', 'only 12,650.00 KES available', 'Payees that could not be checked: 6.']) {
+      await grace.getByRole('dialog').getByRole('list', { name: 'Risks' }).getByText(risk).waitFor();
+    }
+    await grace.keyboard.press('Escape');
     await fits(grace, 'mistakes-approval');
     await grace.getByRole('button', { name: 'Show: Rows that the rail will reject' }).click();
     await grace.getByRole('row', { name: 'Wanjiru' }).waitFor({ state: 'detached' });
@@ -147,7 +151,7 @@ export function payroll() {
     await waiting.waitFor();
     await fits(grace, 'batches');
     await waiting.click();
-    await grace.getByText('will be paid: 9.36 USD in all').waitFor();
+    await grace.getByText('is debited 9.36 USD. Rows: 3.').waitFor();
     await fits(grace, 'preview');
     await act(grace, 'Approve', 'checked');
 
@@ -158,7 +162,7 @@ export function payroll() {
     await act(ada, 'Pay', 'a mistyped number', 'Pending approval');
     await visit(grace, '/actions?state=WAITING');
     await grace.getByRole('row', { name: 'a mistyped number' }).getByRole('link').click();
-    await grace.getByText('will be paid: 3.12 USD in all').waitFor();
+    await grace.getByText('is debited 3.12 USD. Rows: 1.').waitFor();
     await grace.getByRole('row', { name: /Sipho Dlamini 27713803912/ }).waitFor();
     await grace.getByText('Changed: the file had 27719999999').waitFor();
     await fits(grace, 'batch-approval');

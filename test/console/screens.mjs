@@ -116,15 +116,15 @@ export function screens() {
   test('payments that were refused are found by their error', async () => {
     await pay({ amount: '5000.00' });
     const s = await open('/payments');
-    await s.page.getByLabel('Error', { exact: true }).fill('insufficient_funds');
+    await s.page.getByLabel('Reason', { exact: true }).fill('insufficient_funds');
     await s.page.waitForURL('**error=insufficient_funds');
     await s.page.getByRole('link', { name: '5,000.00' }).waitFor();
     await eventually('the list is filtered', async () => await s.page.getByRole('row').count() === 2); // its head, and the payment
-    await s.page.getByRole('row').getByText('The balance is too low.').waitFor();
+    await s.page.getByRole('row').getByText('The payer’s balance is too low.').waitFor();
     await s.page.evaluate(() => localStorage.setItem('payhub.language', 'fr'));
     await s.page.reload();
-    await s.page.getByRole('row').getByText('Le solde est insuffisant.').click();
-    await s.page.getByRole('region', { name: 'Motif' }).getByText('Le solde est insuffisant.').waitFor();
+    await s.page.getByRole('row').getByText('Le solde du payeur est insuffisant.').click();
+    await s.page.getByRole('region', { name: 'Motif' }).getByText('Le solde du payeur est insuffisant.').waitFor();
     await s.page.locator('.djs-shape').first().waitFor();
     assert.deepEqual(await jargon(s.page), []);
     await s.done();

@@ -127,7 +127,7 @@ export function secured() {
       await dialog.getByLabel('Accounts').fill('ACCOUNT_ID/green-shop');
       await dialog.getByText('1 of the accounts of greenbank').waitFor();
       await dialog.getByLabel('Reason', { exact: true }).fill('a new shop');
-      await page.keyboard.press('Enter');
+      await dialog.locator('button[type=submit]').click();
       await dialog.getByText('A second operator must approve this').waitFor();
       await page.keyboard.press('Escape');
       const key = await page.getByText(/^phk_\w{35}$/).innerText();
@@ -144,7 +144,7 @@ export function secured() {
       await fits(page, 'keys');
       await page.getByRole('button', { name: 'Revoke' }).click();
       await dialog.getByLabel('Reason', { exact: true }).fill('it has leaked');
-      await page.keyboard.press('Enter');
+      await dialog.locator('button[type=submit]').click();
       await hub.eventually('the key is rejected', async () => (await status()) === 401);
       await done();
     });

@@ -33,6 +33,9 @@ type Part struct {
 	Amount  money.Amount `json:"amount"`
 	// Rail is set for money that was paid out.
 	Rail string `json:"rail,omitempty"`
+	// RefundFees is what the account has paid on top of the refunds that it has made of this money. Net is Amount less that.
+	RefundFees money.Amount `json:"refundFees,omitzero"`
+	Net        money.Amount `json:"net,omitzero"`
 }
 
 // Link is a payment that has drawn on another one.
@@ -124,9 +127,27 @@ func (w *Whereabouts) addParts(l *Lineage) {
 			w.Owed = append(w.Owed, part)
 		case undoesRecovery(l.Payment) && leg.Role != payment.RoleSuspense && !l.refillsHolder: // That account had only paid a debt.
 		default:
+			if fees := l.refundFees(leg); fees.IsPositive() {
+				part.RefundFees, part.Net = fees, money.Amount{Minor: part.Amount.Minor - fees.Minor, Currency: fees.Currency}
+			}
 			w.Held = append(w.Held, part)
 		}
 	}
+}
+
+// refundFees adds up the fees that the account of a credit has paid for the refunds which it has made.
+func (l *Lineage) refundFees(credit *payment.Leg) money.Amount {
+	sum := money.Amount{Currency: credit.Amount.Currency}
+	for _, d := range l.Select(Draw.Counts) {
+		if d.Kind != Refund || d.Lineage == nil || d.Status.State != contract.Committed {
+			continue
+		}
+		refund := d.Lineage.Payment
+		if fees := payment.PayersFees(refund); refund.Leg(payment.PayerLeg).Account == credit.Account && fees.Currency == sum.Currency {
+			sum.Minor += fees.Minor
+		}
+	}
+	return sum
 }
 
 func (w *Whereabouts) addPaidOut(l *Lineage) {

@@ -26,7 +26,7 @@ var persons = []string{
 	"secondaryIdentifier", "idValue", "identityId", "*msisdn", "*phoneNumber", "*email", "*emailAddress", "*iban", "*accountNumber", "account",
 	"accountId", "externalAccountId", "holder", "*firstName", "*middleName", "*lastName", "*fullName", "displayName", "complexName",
 	"dateOfBirth", "personalInfo", "kycInformation", "nationalId", "passport", "address", "latitude", "longitude", "ilpPacket",
-	"payerName", "payeeName", "payerAccount", "payeeAccount", "iso20022", "accountAttributes",
+	"payerName", "payeeName", "payerAccount", "payeeAccount", "iso20022", "accountAttributes", "accountBalance",
 }
 
 // freeText are the fields of the hub's requests in which a caller can write anything.

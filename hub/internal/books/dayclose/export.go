@@ -23,7 +23,17 @@ type JournalLine struct {
 	Debit  string `json:"debit,omitempty"`
 	Credit string `json:"credit,omitempty"`
 	Memo   string `json:"memo"`
+	// Category, Adjusts and Grant are what Memo says. Adjusts is an earlier date.
+	Category ops.Category `json:"category"`
+	Adjusts  string       `json:"adjusts,omitempty"`
+	Grant    string       `json:"grant,omitempty"`
 }
+
+// The journal has the two directions of a rail's refunds apart.
+const (
+	refundsIn  ops.Category = "refundsIn"
+	refundsOut ops.Category = "refundsOut"
+)
 
 var (
 	// bookAccounts are the accounts within the books. Any other category is the customers'.
@@ -36,7 +46,7 @@ var (
 	memos = map[ops.Category]string{
 		ops.CategoryIn: "Payments in", ops.CategoryOut: "Payments out", ops.CategoryRefunds: "Refunds", ops.CategoryFees: "Fees",
 		ops.CategorySuspense: "Suspense", ops.CategoryCharges: "Provider's charges", ops.CategoryTransfers: "Sweeps and interest",
-		ops.CategoryWriteOffs: "Write-offs",
+		ops.CategoryWriteOffs: "Write-offs", refundsIn: "Returned payouts and refunds in", refundsOut: "Reversed deposits and refunds out",
 	}
 )
 
@@ -45,29 +55,30 @@ func (f *Figures) Journal() []JournalLine {
 	lines := []JournalLine{}
 	for _, e := range f.Entries {
 		if e.Raised == nil {
-			lines = append(lines, f.linesOf(e, e.Amount, memos[e.Category])...)
+			lines = append(lines, f.linesOf(e, e.Amount, e.Category)...)
 			continue
 		}
-		lines = append(lines, f.linesOf(e, e.Raised.Amount, "Returned payouts and refunds in")...)
-		lines = append(lines, f.linesOf(e, lowered(e).Amount, "Reversed deposits and refunds out")...)
+		lines = append(lines, f.linesOf(e, e.Raised.Amount, refundsIn)...)
+		lines = append(lines, f.linesOf(e, lowered(e).Amount, refundsOut)...)
 	}
 	slices.SortStableFunc(lines, func(a, b JournalLine) int { return strings.Compare(a.Currency, b.Currency) })
 	return lines
 }
 
 // linesOf posts an entry's amount, or a part of it.
-func (f *Figures) linesOf(e ops.DayEntry, amount, memo string) (lines []JournalLine) {
+func (f *Figures) linesOf(e ops.DayEntry, amount string, category ops.Category) (lines []JournalLine) {
 	if isZero(amount) {
 		return nil
 	}
+	memo, adjusts := memos[category], ""
 	if e.Date != f.Date {
-		memo = "Adjustment of " + e.Date + ": " + strings.ToLower(memo)
+		memo, adjusts = "Adjustment of "+e.Date+": "+strings.ToLower(memo), e.Date
 	}
 	if e.Grant != "" {
 		memo += ", grant " + e.Grant
 	}
 	debit := func(account, amount string) {
-		l := JournalLine{Account: account, Currency: e.Currency, Memo: memo}
+		l := JournalLine{Account: account, Currency: e.Currency, Memo: memo, Category: category, Adjusts: adjusts, Grant: e.Grant}
 		l.Debit, l.Credit = sides(amount)
 		lines = append(lines, l)
 	}

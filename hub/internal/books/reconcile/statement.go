@@ -55,7 +55,7 @@ type survey struct {
 	first, last int64
 	// signed reports that the signs of the undirected rows are directions.
 	signed bool
-	// totals add up the positive and the negative rows apart.
+	// totals add up the positive and the negative rows apart, as far as they have moved money.
 	totals moveSums
 }
 
@@ -65,7 +65,9 @@ func (s *survey) add(row statement.Row, match alias) {
 	if row.Amount.Minor < 0 {
 		sign = ops.CategoryOut
 	}
-	s.totals.add(move{Category: sign, Amount: amount(row.Amount)})
+	if (line{Row: row}).moves() {
+		s.totals.add(move{Category: sign, Amount: amount(row.Amount)})
+	}
 	s.dated = s.dated || row.Date != ""
 	if row.Directed {
 		s.directed++

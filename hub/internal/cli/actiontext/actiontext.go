@@ -57,9 +57,7 @@ func Request(a contract.OperatorAction) []string {
 	addFigures(add, a.DayClose)
 	add("operation", string(a.Operation))
 	add("decision", string(a.Decision))
-	if a.Pending {
-		add("pending", "the provider had accepted the operation, and had not finished it")
-	}
+	addPaymentDetails(add, a.PaymentDetails)
 	add("identity", a.Identity)
 	add("settle", string(a.Settle))
 	if a.Attach != nil {
@@ -84,6 +82,18 @@ func Request(a contract.OperatorAction) []string {
 		sentence = "effect: " + oneLine(a.Effect)
 	}
 	return append(lines, Effect(a, sentence)...)
+}
+
+func addPaymentDetails(add func(name, value string), d contract.PaymentDetails) {
+	if d.Pending {
+		add("pending", "the provider had accepted the operation, and had not finished it")
+	}
+	if d.ReturnFees {
+		add("fees", "returned too")
+	}
+	if len(d.LeaveOut) > 0 {
+		add("rows left out", fmt.Sprint(d.LeaveOut))
+	}
 }
 
 // Result words what came of an action at one target.

@@ -35,10 +35,10 @@ func TestARequestShowsWhatIsApproved(t *testing.T) {
 func TestEveryFieldOfAnActionIsShown(t *testing.T) {
 	a := contract.OperatorAction{Targets: []contract.ActionTarget{{Rail: "acme"}}}
 	bare := Request(a)
-	samples := []string{`"x"`, `7`, `true`, `"2026-01-05T00:00:00Z"`, `{"kind":"x","displayName":"x","place":"x","decision":"x"}`}
-	for _, fields := range []reflect.Value{reflect.ValueOf(&a.ActionDetails).Elem(), reflect.ValueOf(&a.Targets[0]).Elem()} {
-		for field, value := range fields.Fields() {
-			if field.Name == "Rail" || field.Name == "Instance" { // an instance is shown only if nothing else names the target
+	samples := []string{`"x"`, `7`, `true`, `[7]`, `"2026-01-05T00:00:00Z"`, `{"kind":"x","displayName":"x","place":"x","decision":"x"}`}
+	for _, group := range []any{&a.ActionDetails, &a.PaymentDetails, &a.Targets[0]} {
+		for field, value := range reflect.ValueOf(group).Elem().Fields() {
+			if field.Anonymous || field.Name == "Rail" || field.Name == "Instance" { // an instance is shown only if nothing else names the target
 				continue
 			}
 			for _, sample := range samples {

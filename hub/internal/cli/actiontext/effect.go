@@ -8,6 +8,7 @@ import (
 	"text/tabwriter"
 
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/operators/words"
 )
 
@@ -18,7 +19,7 @@ func Effect(a contract.OperatorAction, sentence string) []string {
 	if a.TypedEffect != nil {
 		e.ActionEffect = *a.TypedEffect
 	}
-	lines := slices.Concat(e.movements(), e.risks())
+	lines := slices.Concat(e.movements(), e.notes(), e.risks())
 	if outcome := e.outcome(); outcome != "" {
 		lines = slices.Concat([]string{oneLine(outcome)}, lines, []string{sentence})
 	} else {
@@ -70,15 +71,16 @@ func (e explanation) names() []string {
 
 // text returns the console's text of one part of the explanation, or "".
 func (e explanation) text(part string) string {
-	var keys, amounts []string
+	var keys []string
+	var amounts []contract.Amount
 	for _, name := range e.names() {
 		keys = append(keys, part+"."+name, part+"."+name+".short")
 	}
 	for _, m := range e.Movements {
-		amounts = append(amounts, amountText(directed(m).Amount))
+		amounts = append(amounts, directed(m).Amount)
 	}
 	values := map[string]string{
-		"amount": strings.Join(amounts, " + "), "account": e.target().Account,
+		"amount": sumText(amounts), "account": e.target().Account,
 		"operation": strings.ToLower(words.Text("operation." + e.operation())),
 	}
 	if len(e.Movements) > 0 {
@@ -90,7 +92,7 @@ func (e explanation) text(part string) string {
 // outcome is empty if the action is bound to fail, because only the hub's sentence has the cause.
 func (e explanation) outcome() string {
 	fails := func(w contract.EffectWarning) bool { return w.Code == "account-rejects" || w.Code == "not-refundable" }
-	if slices.ContainsFunc(e.Warnings, fails) {
+	if slices.ContainsFunc(e.Warnings, fails) || e.Failure.Code != "" {
 		return ""
 	}
 	return e.text("does")
@@ -107,9 +109,14 @@ func (e explanation) movements() []string {
 	var text strings.Builder
 	table := tabwriter.NewWriter(&text, 0, 4, 2, ' ', 0)
 	fmt.Fprint(table, caption+":\n  FROM\tTO\tAMOUNT")
-	for _, m := range e.Movements {
+	var amounts []contract.Amount
+	for _, m := range slices.Concat(e.Movements, e.Fees) {
 		m = directed(m)
+		amounts = append(amounts, m.Amount)
 		fmt.Fprintf(table, "\n  %s\t%s\t%s", party(m.From), party(m.To), oneLine(amountText(m.Amount)))
+	}
+	if len(e.Fees) > 0 {
+		fmt.Fprintf(table, "\n  %s\t\t%s", words.Text("effect.total"), oneLine(sumText(amounts)))
 	}
 	_ = table.Flush() // writes to a buffer cannot fail
 	return strings.Split(text.String(), "\n")
@@ -129,13 +136,45 @@ func directed(m contract.EffectMovement) contract.EffectMovement {
 
 func party(p contract.EffectParty) string {
 	var role string
-	if p.Account == "" || p.Role == "suspense" {
+	if p.Account == "" || p.Role == "suspense" || p.Role == "fee" {
 		role = cmp.Or(words.Text("legs.role."+p.Role), p.Role)
 	}
 	return oneLine(cmp.Or(joinPresent(p.Holder, role, p.Account, cmp.Or(p.Rail, p.Tenant)), "-"))
 }
 
+func (e explanation) notes() (lines []string) {
+	for _, note := range e.Notes {
+		lines = append(lines, oneLine(words.Sentence(note)))
+	}
+	return lines
+}
+
+// sumText adds up amounts, with one part for each currency. One that is masked or malformed is listed as it is.
+func sumText(amounts []contract.Amount) string {
+	var sums []money.Amount
+	var parts []string
+	for _, a := range amounts {
+		amount, err := money.Parse(a.Value, a.Currency)
+		i := slices.IndexFunc(sums, func(sum money.Amount) bool { return sum.Currency == amount.Currency })
+		switch {
+		case err != nil:
+			parts = append(parts, amountText(a))
+		case i < 0:
+			sums = append(sums, amount)
+		default:
+			sums[i].Minor += amount.Minor
+		}
+	}
+	for _, sum := range sums {
+		parts = append(parts, sum.String())
+	}
+	return strings.Join(parts, " + ")
+}
+
 func (e explanation) risks() (lines []string) {
+	if failure := words.Sentence(e.Failure); failure != "" {
+		lines = append(lines, "risk: "+oneLine(failure+" "+words.NextStep(e.Failure)))
+	}
 	if risk := e.text("risk"); risk != "" {
 		lines = append(lines, "risk: "+risk)
 	}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/url"
 	"strings"
 	"time"
 
@@ -20,7 +21,11 @@ import (
 // ActionFlags are the flags of every command that submits an operator action. The operator and the reason are recorded with it.
 type ActionFlags struct {
 	Reason, By, ID string
-	DryRun, Watch  bool
+	// Preview is the id of the preview that the request confirms.
+	Preview       string
+	DryRun, Watch bool
+	// Timeout is that of an [HTTPCall].
+	Timeout time.Duration
 }
 
 // AddTo adds the flags to a command.
@@ -30,8 +35,22 @@ func (o *ActionFlags) AddTo(c *cobra.Command) {
 	f.StringVar(&o.By, "by", "", "operator name, in payhub dev")
 	f.StringVar(&o.ID, "id", "", "idempotency key of the action (X-CorrelationID); generated if empty")
 	AddSynonym(c, "id", "idempotency-key")
-	f.BoolVar(&o.DryRun, "dry-run", false, "preview the action")
+	o.AddPreviewTo(c)
 	f.BoolVar(&o.Watch, "watch", false, "wait until the action has finished, including any approval")
+}
+
+// AddPreviewTo adds only the flags that ask for a preview, and that confirm one.
+func (o *ActionFlags) AddPreviewTo(c *cobra.Command) {
+	c.Flags().BoolVar(&o.DryRun, "dry-run", false, "preview the action")
+	c.Flags().StringVar(&o.Preview, "preview", "", "id that --dry-run has printed; the action is rejected if its effect has changed since")
+}
+
+// Confirming returns the path of a request that confirms the preview of the flags, if they name one.
+func (o ActionFlags) Confirming(path string) string {
+	if o.Preview == "" || o.DryRun {
+		return path
+	}
+	return path + "?preview=" + url.QueryEscape(o.Preview)
 }
 
 // Perform submits an operator action to the operations API and prints its result. An action that did not succeed is a Failure.
@@ -50,7 +69,8 @@ func (a *App) Perform(ctx context.Context, what, path string, o ActionFlags, bod
 		body = map[string]any{}
 	}
 	body["reason"] = o.Reason
-	call := HTTPCall{Method: http.MethodPost, Path: path, Body: body, Header: map[string]string{"X-CorrelationID": o.ID}}
+	call := HTTPCall{Method: http.MethodPost, Path: o.Confirming(path), Body: body, Header: map[string]string{"X-CorrelationID": o.ID}}
+	call.Timeout = o.Timeout
 	if o.By != "" {
 		call.Header["X-Operator"] = o.By
 	}
@@ -69,6 +89,9 @@ func (a *App) Perform(ctx context.Context, what, path string, o ActionFlags, bod
 			}
 			if p.Approval {
 				fmt.Fprintln(w, "the action needs an approval")
+			}
+			if p.ID != "" { // A hub of the last release has none.
+				fmt.Fprintln(w, "to confirm exactly this, replace --dry-run with --preview "+p.ID)
 			}
 		})
 	}
@@ -115,6 +138,9 @@ func PrintAction(w io.Writer, r ops.Action) {
 			answer = "approved"
 		}
 		fmt.Fprintf(w, "  %s by %s at %s: %s\n", answer, r.Approval.By, r.Approval.At.Format(time.RFC3339), r.Approval.Reason)
+		if len(r.Approval.LeaveOut) > 0 {
+			fmt.Fprintf(w, "  without the rows %v\n", r.Approval.LeaveOut)
+		}
 	}
 	if r.State == contract.ActionStateWaiting {
 		fmt.Fprintf(w, "  an approver has until %s: payhub action approve %s\n", r.Action.Until.Format(time.RFC3339), r.Action.ID)

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"net/url"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -24,14 +23,18 @@ type batchDecision struct {
 }
 
 func batchDecideCommand(a *kit.App, verb, short string) *cobra.Command {
+	o := kit.ActionFlags{Timeout: batchTimeout}
+	var leaveOut []int
 	c := &cobra.Command{
 		Use: verb + " BATCH-ID", Short: short, Args: kit.Arguments(1, 1, "one batch id"),
 		Example: "  payhub batch " + verb + " 5b1e7c0a-… --reason 'wages for March'",
 		RunE: func(c *cobra.Command, args []string) error {
-			call := kit.HTTPCall{
-				Method: http.MethodPost, Path: "/api/v1/batches/" + url.PathEscape(args[0]) + "/" + verb, Timeout: batchTimeout,
-				Body: map[string]string{"reason": cmp.Or(kit.FlagText(c, "reason"), "none was given")},
+			path, body := batchPath(args[0], "/"+verb), withoutRows(leaveOut)
+			if o.DryRun {
+				return a.Perform(c.Context(), "batch "+verb, path, o, body)
 			}
+			body["reason"] = cmp.Or(kit.FlagText(c, "reason"), "none was given")
+			call := kit.HTTPCall{Method: http.MethodPost, Path: o.Confirming(path), Timeout: batchTimeout, Body: body}
 			if by := kit.FlagText(c, "by"); by != "" {
 				call.Header = map[string]string{"X-Operator": by}
 			}
@@ -50,6 +53,10 @@ func batchDecideCommand(a *kit.App, verb, short string) *cobra.Command {
 	c.Flags().String("reason", "", "reason, recorded with the decision")
 	c.Flags().String("by", "", "operator name, in payhub dev")
 	c.Flags().String("tenant", "", "has no effect, because the id names the batch")
+	if verb != "reject" {
+		o.AddPreviewTo(c)
+		addLeaveOut(c, &leaveOut)
+	}
 	return c
 }
 

@@ -11,6 +11,7 @@ import (
 func transferRefundCommand(a *kit.App) *cobra.Command {
 	var o kit.ActionFlags
 	var amount, currency, tenant, despite, holder string
+	var returnFees bool
 	c := &cobra.Command{
 		Use: "refund PAYMENT-ID", Short: "refund all or part of a payment", Args: kit.Arguments(1, 1, "one payment id"),
 		Example: "  payhub payment refund 6f2d0c1e-… --reason 'paid twice'\n" +
@@ -23,6 +24,9 @@ func transferRefundCommand(a *kit.App) *cobra.Command {
 			}
 			if amount != "" {
 				body["amount"] = map[string]string{"amount": amount, "currency": currency}
+			}
+			if returnFees {
+				body["returnFees"] = true
 			}
 			if despite != "" {
 				body["despite"] = despite
@@ -39,6 +43,7 @@ func transferRefundCommand(a *kit.App) *cobra.Command {
 	o.AddTo(c)
 	c.Flags().StringVar(&amount, "amount", "", "amount to refund, such as 4.00; default: all")
 	c.Flags().StringVar(&currency, "currency", "", "currency of the amount")
+	c.Flags().BoolVar(&returnFees, "return-fees", false, "also return the payment's fees, in full")
 	c.Flags().StringVar(&tenant, "tenant", "", "the tenant that was paid, when the payment came over a scheme; the id is then the scheme's transfer id")
 	c.Flags().StringVar(&despite, "despite", "", "a rejected or abandoned refund that still counts, to refund anyway; needs an approver")
 	c.Flags().StringVar(&holder, "holder", "", "the payment that has the money now, from payhub payment money; needs an approver")

@@ -1223,7 +1223,7 @@ components:
         inDoubt: {type: integer, description: "Payments whose outcome is unknown."}
         ongoing: {type: integer, description: "In progress or not started yet."}
         cancelled: {type: integer, description: "Never to be started, because the batch was cancelled."}
-        skipped: {type: integer, description: Duplicates that the approver has left out. The percentages are of the other rows.}
+        skipped: {type: integer, description: Duplicates and other rows that the approver has left out. The percentages are of the other rows.}
         returned: {type: integer, description: "the successful payments that have come back, in whole or part"}
         refunded: {type: integer, description: "the successful payments that were refunded, in whole or part"}
         blocked: {type: integer, description: "the ongoing payments that cannot start, because 1,000 earlier ones wait for their place or an operator"}

@@ -30,6 +30,8 @@ type Answer struct {
 	ActionID string
 	Approve  bool
 	Reason   string
+	// LeaveOut has the rows of a batch that an approval does not pay.
+	LeaveOut []int
 }
 
 // Answer records an answer, and returns the action once it has ended, or as it is after some seconds.
@@ -45,8 +47,12 @@ func (s *Service) Answer(ctx context.Context, caller Caller, a Answer) (ops.Acti
 	if err := s.CheckAnswer(ctx, caller, found, a.Approve); err != nil {
 		return ops.Action{}, err
 	}
+	if err := s.checkAnswered(ctx, caller, found.Action, a); err != nil {
+		return ops.Action{}, err
+	}
 	approval := contract.Approval{
 		Approve: a.Approve, By: caller.Name, Subject: auth.SubjectID(ctx), Reason: reason, At: s.Now().UTC().Truncate(time.Millisecond),
+		LeaveOut: a.LeaveOut,
 	}
 	if err := s.publish(ctx, a.ActionID, approval); err != nil {
 		return ops.Action{}, err
@@ -66,9 +72,9 @@ func (s *Service) CheckAnswer(ctx context.Context, caller Caller, found ops.Acti
 	approver := contract.Approval{By: caller.Name, Subject: auth.SubjectID(ctx)}
 	switch {
 	case found.State != contract.ActionStateWaiting:
-		return Conflict("see GET /api/v1/actions/{id}", "the action is %s and is not pending approval", found.State)
+		return Conflict("see GET /api/v1/actions/{id}", "the action is %s and is not pending approval", found.State).As("not-pending")
 	case approve && !approver.Independent(found.Action):
-		return Conflict("have another operator approve it", "%s requested this action and cannot also approve it", caller.Name)
+		return Conflict("have another operator approve it", "%s requested this action and cannot also approve it", caller.Name).As("own-action")
 	}
 	return nil
 }
@@ -114,7 +120,7 @@ func (s *Service) publish(ctx context.Context, id string, approval contract.Appr
 		return correlated, err
 	})
 	if err == nil && !correlated {
-		return Conflict("see GET /api/v1/actions/{id}", "the action is no longer pending approval")
+		return Conflict("see GET /api/v1/actions/{id}", "the action is no longer pending approval").As("not-pending")
 	}
 	return err
 }

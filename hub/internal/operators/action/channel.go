@@ -26,6 +26,9 @@ func (s *Service) Act(ctx context.Context, a contract.OperatorAction) (contract.
 	if d.effect, err = kind.effect(ctx, d.OperatorAction); err != nil && d.Approval {
 		return contract.ActionRecord{}, err
 	}
+	if err := s.priceAndCheck(ctx, caller, &d); err != nil {
+		return contract.ActionRecord{}, err
+	}
 	if err := s.admit(ctx, &d); err != nil {
 		return contract.ActionRecord{}, err
 	}

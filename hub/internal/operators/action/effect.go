@@ -40,6 +40,14 @@ func (e *Effect) Warn(w contract.EffectWarning, format string, args ...any) {
 	e.Sentence += fmt.Sprintf(format, args...)
 }
 
+// Note adds a fact that the movements do not show.
+func (e *Effect) Note(fact contract.Fact) { e.Notes = append(e.Notes, fact) }
+
+// Charge adds a fee that a party pays on top of the movements.
+func (e *Effect) Charge(from, to contract.EffectParty, fee money.Amount) {
+	e.Fees = append(e.Fees, contract.EffectMovement{From: from, To: to, Amount: payment.Wire(fee)})
+}
+
 // PartyOf returns the party of a payment's leg, which may be nil.
 func PartyOf(leg *payment.Leg) contract.EffectParty {
 	if leg == nil {
@@ -59,6 +67,8 @@ func difference(shown, now contract.ActionEffect) string {
 		return "attempts"
 	case !slices.Equal(shown.Warnings, now.Warnings):
 		return "warnings"
+	case shown.Priced && !slices.Equal(shown.Fees, now.Fees):
+		return "fees"
 	}
 	return ""
 }

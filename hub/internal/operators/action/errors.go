@@ -9,6 +9,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/platform/transient"
 )
 
@@ -30,52 +31,63 @@ const (
 type Error struct {
 	Code          Code
 	Message, Hint string
+	// Fact is empty unless the rejection has a more specific code than that of its class.
+	Fact contract.Fact
+}
+
+// As gives the rejection a specific code. The console has its cause and its next step, as fact.CODE and fact.CODE.next.
+func (e *Error) As(code string) *Error { return e.With(contract.Fact{Code: code}) }
+
+// With is [Error.As] for a code with fields.
+func (e *Error) With(fact contract.Fact) *Error {
+	e.Fact = fact
+	return e
 }
 
 // Error returns the message.
 func (e *Error) Error() string { return e.Message }
 
-func reject(code Code, hint, format string, args ...any) error {
+func reject(code Code, hint, format string, args ...any) *Error {
 	return &Error{Code: code, Message: fmt.Sprintf(format, args...), Hint: hint}
 }
 
 // Invalid returns an error with [CodeInvalid].
-func Invalid(format string, args ...any) error {
+func Invalid(format string, args ...any) *Error {
 	return Incomplete("see docs/reference/operations-api.md", format, args...)
 }
 
 // Incomplete returns an error with [CodeInvalid] and a hint of its own.
-func Incomplete(hint, format string, args ...any) error {
+func Incomplete(hint, format string, args ...any) *Error {
 	return reject(CodeInvalid, hint, format, args...)
 }
 
 // Forbidden returns an error with [CodeForbidden].
-func Forbidden(hint, format string, args ...any) error {
+func Forbidden(hint, format string, args ...any) *Error {
 	return reject(CodeForbidden, hint, format, args...)
 }
 
 // NotFound returns an error with [CodeNotFound].
-func NotFound(hint, format string, args ...any) error {
+func NotFound(hint, format string, args ...any) *Error {
 	return reject(CodeNotFound, hint, format, args...)
 }
 
 // Conflict returns an error with [CodeConflict].
-func Conflict(hint, format string, args ...any) error {
+func Conflict(hint, format string, args ...any) *Error {
 	return reject(CodeConflict, hint, format, args...)
 }
 
 // Unprocessable returns an error with [CodeUnprocessable].
-func Unprocessable(hint, format string, args ...any) error {
+func Unprocessable(hint, format string, args ...any) *Error {
 	return reject(CodeUnprocessable, hint, format, args...)
 }
 
 // Unsupported returns an error with [CodeUnsupported].
-func Unsupported(hint, format string, args ...any) error {
+func Unsupported(hint, format string, args ...any) *Error {
 	return reject(CodeUnsupported, hint, format, args...)
 }
 
 // Unavailable returns an error with [CodeUnavailable].
-func Unavailable(hint, format string, args ...any) error {
+func Unavailable(hint, format string, args ...any) *Error {
 	return reject(CodeUnavailable, hint, format, args...)
 }
 

@@ -19,6 +19,9 @@ type Kind[R any] struct {
 	// Run executes the action on one target. It must be idempotent. A transient error repeats it, and any other fails the target.
 	Run RunFunc
 
+	// Price completes an effect with the fees and balances that cost calls to find. It is optional. It is called only if a user reads the
+	// effect: for a preview and its confirmation, and for an approver. It must add no movement or warning.
+	Price func(context.Context, contract.OperatorAction, *Effect) error
 	// Inputs is for a kind whose request only the operator can complete. It checks what does not depend on the missing fields, and
 	// returns their names. It is optional.
 	Inputs func(context.Context, R) ([]string, error)
@@ -44,6 +47,8 @@ type Rules struct {
 	ListedWith contract.ActionKind `json:"-"`
 	// Interruptible lets an operator suspend or cancel an action between its targets.
 	Interruptible bool `json:"-"`
+	// HasRows lets the approver leave rows out.
+	HasRows bool `json:"-"`
 }
 
 // ApprovalRule says when an action waits for a second user.
@@ -120,12 +125,13 @@ type declared struct {
 	Rules
 	plans     bool
 	effect    func(context.Context, contract.OperatorAction) (Effect, error)
+	price     func(context.Context, contract.OperatorAction, *Effect) error
 	run       RunFunc
 	submitted func(context.Context, contract.OperatorAction) error
 }
 
 func (k Kind[R]) declare() declared {
-	return declared{Rules: k.Rules, plans: k.Plan != nil, effect: k.Effect, run: k.Run, submitted: k.Submitted}
+	return declared{Rules: k.Rules, plans: k.Plan != nil, effect: k.Effect, price: k.Price, run: k.Run, submitted: k.Submitted}
 }
 
 // check returns an error for each required field that the kind lacks.
@@ -149,12 +155,12 @@ func (k declared) check() error {
 
 // Succeeded is the result of a target that is done.
 func Succeeded(format string, args ...any) contract.ActionItem {
-	return contract.ActionItem{Done: true, Detail: fmt.Sprintf(format, args...)}
+	return contract.ActionItem{Done: true, Detail: fmt.Sprintf(format, args...), Fact: contract.Fact{Code: "done"}}
 }
 
 // Failed is the result of a target that could not be done.
 func Failed(format string, args ...any) contract.ActionItem {
-	return contract.ActionItem{Detail: fmt.Sprintf(format, args...)}
+	return contract.ActionItem{Detail: fmt.Sprintf(format, args...), Fact: contract.Fact{Code: "failed"}}
 }
 
 // Gone marks the result of a target that the engine does not know, or no longer knows.

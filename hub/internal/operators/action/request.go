@@ -27,29 +27,15 @@ type Caller struct {
 	// ActionID is the id that the action gets. Fingerprint has the request's bytes, which tell a repeat from another request.
 	ActionID    string
 	Fingerprint []byte
+	// Order has the request's bytes without its reason. Previewed is the id of the [Preview] that it confirms, and may be empty.
+	Order     []byte
+	Previewed string
 	// DryRun is true if the request will not be stored. The service sets it.
 	DryRun bool
 }
 
 // Authorized is the May of a caller whose entrance has checked the permissions.
 func Authorized(auth.Action) error { return nil }
-
-// Preview says what an action would do.
-type Preview struct {
-	Kind contract.ActionKind `json:"kind"`
-	// Touches is how many payments, instances or incidents the action is about.
-	Touches int                     `json:"touches"`
-	Targets []contract.ActionTarget `json:"targets"`
-	// Approval says that a second user would have to approve it.
-	Approval bool `json:"approval"`
-	// Effect is what would happen, in a sentence. TypedEffect has the same as data.
-	Effect      string                `json:"effect"`
-	TypedEffect contract.ActionEffect `json:"typedEffect"`
-	// Decision, Operation and Settle are as the action would have them. They say what its movements mean.
-	Decision  contract.Decision    `json:"decision,omitempty"`
-	Operation contract.Operation   `json:"operation,omitempty"`
-	Settle    contract.InboxAction `json:"settle,omitempty"`
-}
 
 // draft is an action that has passed its kind's checks, and is not stored yet.
 type draft struct {
@@ -58,24 +44,13 @@ type draft struct {
 	anyTenant bool
 }
 
-// Preview says what a request would do, and changes nothing.
-func (s *Service) Preview(ctx context.Context, caller Caller, r Request) (Preview, error) {
-	caller.DryRun = true
-	d, err := s.prepare(ctx, caller, r)
-	if err != nil {
-		return Preview{}, err
-	}
-	auth.NoteEffect(ctx, "nothing is changed: a dry run of %s", d.Kind)
-	return Preview{
-		Kind: d.Kind, Touches: len(d.Targets), Targets: d.Targets, Approval: d.Approval,
-		Effect: d.effect.Sentence, TypedEffect: d.effect.ActionEffect, Decision: d.Decision, Operation: d.Operation, Settle: d.Settle,
-	}, nil
-}
-
 // Submit stores the action of a request under the caller's id. A repeat stores nothing, also if the action's own effect is why the
 // request would now be rejected.
 func (s *Service) Submit(ctx context.Context, caller Caller, r Request) error {
 	d, err := s.prepare(ctx, caller, r)
+	if err == nil {
+		err = s.priceAndCheck(ctx, caller, &d)
+	}
 	if err == nil {
 		err = s.admit(ctx, &d)
 	}
@@ -130,7 +105,8 @@ func (s *Service) draftOf(kind declared, caller Caller, plan Plan) (draft, error
 	case err != nil:
 		return draft{}, err
 	case len(plan.Targets) == 0 && !plan.MayBeEmpty:
-		return draft{}, NotFound("check the current state: it may have been resolved or have ended", "there is nothing to %s", kind.Name)
+		return draft{}, NotFound("check the current state: it may have been resolved or have ended", "there is nothing to %s", kind.Name).
+			As("nothing-to-do")
 	case len(plan.Targets) > MaxTargets:
 		return draft{}, Unprocessable("narrow the filter", "the action has more than %d targets", MaxTargets)
 	}
@@ -155,7 +131,7 @@ func (s *Service) admit(ctx context.Context, d *draft) error {
 		return nil
 	}
 	if d.effect.Obstacle != "" {
-		return Conflict("fix the cause, and request it again", "the action cannot succeed: %s", d.effect.Obstacle)
+		return Conflict("fix the cause, and request it again", "the action cannot succeed: %s", d.effect.Obstacle).With(d.effect.Failure)
 	}
 	d.Until = s.Now().UTC().Add(s.ApprovalTime).Truncate(time.Second)
 	return s.checkNotPending(ctx, d.OperatorAction)

@@ -55,7 +55,7 @@ func (s *Service) confirmAndRun(ctx context.Context, in jobInput) (contract.Acti
 	a := in.Action
 	kind, err := s.kind(a.Kind)
 	if err != nil {
-		return failAll(a, err.Error()), nil
+		return failAll(a, Failed("%v", err)), nil
 	}
 	// An action that an earlier release has stored has no typed effect, and keeps that release's checks.
 	mustConfirm := a.Approval && a.TypedEffect != nil && len(a.Targets) > 0 && !in.EffectConfirmed
@@ -65,7 +65,7 @@ func (s *Service) confirmAndRun(ctx context.Context, in jobInput) (contract.Acti
 			return contract.ActionResult{}, err
 		}
 		if change != "" {
-			return failAll(a, "the approval has lapsed, and nothing was done: "+change), nil
+			return failAll(a, Failed("the approval has lapsed, and nothing was done: %s", change).Stating(contract.Fact{Code: "lapsed"})), nil
 		}
 	}
 	return s.run(ctx, kind, in.ActionRecord)
@@ -73,7 +73,10 @@ func (s *Service) confirmAndRun(ctx context.Context, in jobInput) (contract.Acti
 
 // confirm computes the effect of an approved action again. It returns how that has changed, or records that it has not.
 func (s *Service) confirm(ctx context.Context, kind declared, a contract.OperatorAction) (change string, err error) {
-	now, err := kind.effect(ctx, a)
+	now := draft{OperatorAction: a}
+	if now.effect, err = kind.effect(ctx, a); err == nil && a.TypedEffect.Priced {
+		err = s.price(ctx, &now)
+	}
 	rejection, rejected := errors.AsType[*Error](err)
 	switch {
 	case rejected && rejection.Code != CodeUnavailable && rejection.Code != CodeUnsupported: // Another node may be able to tell.
@@ -83,7 +86,7 @@ func (s *Service) confirm(ctx context.Context, kind declared, a contract.Operato
 	case err != nil:
 		return "", err
 	}
-	if part := difference(*a.TypedEffect, now.ActionEffect); part != "" {
+	if part := difference(*a.TypedEffect, now.effect.ActionEffect); part != "" {
 		return "its " + part + " have changed since the request; check the effect, and request it again", nil
 	}
 	view, err := s.Engine.Lookup(ctx, KeyOf(a.ID))
@@ -93,10 +96,11 @@ func (s *Service) confirm(ctx context.Context, kind declared, a contract.Operato
 	return "", s.Engine.SetVariables(ctx, view.Key, confirmation{EffectConfirmed: true})
 }
 
-func failAll(a contract.OperatorAction, detail string) contract.ActionResult {
+func failAll(a contract.OperatorAction, item contract.ActionItem) contract.ActionResult {
 	result := contract.ActionResult{Outcome: contract.ActionFailed}
 	for _, target := range a.Targets {
-		result.Items = append(result.Items, contract.ActionItem{ActionTarget: target, Detail: detail})
+		item.ActionTarget = target
+		result.Items = append(result.Items, item)
 	}
 	return result
 }
@@ -104,6 +108,9 @@ func failAll(a contract.OperatorAction, detail string) contract.ActionResult {
 // run executes an action target by target, from where it was suspended. It returns only transient errors.
 func (s *Service) run(ctx context.Context, kind declared, record contract.ActionRecord) (result contract.ActionResult, err error) {
 	a := record.Action
+	if record.Approval != nil {
+		a = a.WithoutRows(record.Approval.LeaveOut)
+	}
 	if record.Result != nil {
 		result.Items = record.Result.Items[:min(len(record.Result.Items), len(a.Targets))]
 	}
@@ -120,7 +127,7 @@ func (s *Service) run(ctx context.Context, kind declared, record contract.Action
 		case IsTransient(err), MustWait(err):
 			return result, err
 		default:
-			item.Done, item.Detail = false, "rejected: "+status.Convert(err).Message()
+			item.Done, item.Detail, item.Fact = false, "rejected: "+status.Convert(err).Message(), factOf(err)
 		}
 		result.Items = append(result.Items, item)
 	}
@@ -142,4 +149,12 @@ func outcomeOf(items []contract.ActionItem) contract.ActionOutcome {
 		return contract.ActionFailed
 	}
 	return contract.ActionPartly
+}
+
+// factOf returns the fact of a target that an error has failed.
+func factOf(err error) contract.Fact {
+	if rejection, rejected := errors.AsType[*Error](err); rejected && rejection.Fact.Code != "" {
+		return rejection.Fact
+	}
+	return contract.Fact{Code: "failed"}
 }

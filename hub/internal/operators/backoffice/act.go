@@ -1,6 +1,7 @@
 package backoffice
 
 import (
+	"encoding/json"
 	"slices"
 
 	"github.com/google/uuid"
@@ -50,18 +51,29 @@ func (a *API) actionEndpoint(route actionRoute) func(*request) (any, error) {
 	return endpoint
 }
 
+// confirmingCaller returns the caller of a request whose body has been read, with the preview that it confirms or asks for.
+func (a *API) confirmingCaller(r *request) (caller action.Caller, dryRun bool, err error) {
+	q, err := r.query("dryRun", "preview")
+	if err != nil {
+		return caller, false, err
+	}
+	var members map[string]json.RawMessage
+	_ = json.Unmarshal(r.body, &members) // An empty body has none.
+	delete(members, "reason")
+	order, _ := json.Marshal(members) // They were decoded just now.
+	caller = a.caller(r)
+	caller.Order, caller.Previewed = append([]byte(r.URL.Path+"\x00"), order...), q.Get("preview")
+	dryRun, err = q.flag("dryRun")
+	return caller, dryRun, err
+}
+
 // perform submits an action, and responds with its result, or with its state after some seconds. With ?dryRun=true it only says what
 // would happen.
 func (a *API) perform(r *request, decoded action.Request) (any, error) {
-	q, err := r.query("dryRun")
+	caller, dryRun, err := a.confirmingCaller(r)
 	if err != nil {
 		return nil, err
 	}
-	dryRun, err := q.flag("dryRun")
-	if err != nil {
-		return nil, err
-	}
-	caller := a.caller(r)
 	if dryRun {
 		return a.actions.Preview(r.Context(), caller, decoded)
 	}
@@ -92,12 +104,23 @@ func (a *API) answerAction(approve bool) func(*request) (any, error) {
 			return nil, err
 		}
 		var body struct {
-			Reason string `json:"reason"`
+			Reason   string `json:"reason"`
+			LeaveOut []int  `json:"leaveOut"`
 		}
 		if err := r.read(&body); err != nil {
 			return nil, err
 		}
-		return actionResponse(a.actions.Answer(r.Context(), a.caller(r), action.Answer{ActionID: id, Approve: approve, Reason: body.Reason}))
+		caller, dryRun, err := a.confirmingCaller(r)
+		answer := action.Answer{ActionID: id, Approve: approve, Reason: body.Reason, LeaveOut: body.LeaveOut}
+		switch {
+		case err != nil:
+			return nil, err
+		case !approve && (dryRun || len(body.LeaveOut) > 0):
+			return nil, wrong("dryRun and leaveOut are only for an approval")
+		case dryRun:
+			return a.actions.PreviewAnswer(r.Context(), caller, answer)
+		}
+		return actionResponse(a.actions.Answer(r.Context(), caller, answer))
 	}
 }
 

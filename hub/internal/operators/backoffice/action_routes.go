@@ -110,8 +110,8 @@ func (k kinds) engineActions() []actionRoute {
 		post("/api/v1/recovery", k.admin.Recover().With, nil),
 		post("/api/v1/recovery/skip", k.admin.SkipRecovery().With, nil),
 		postUpTo(maxSettingsBody, "/api/v1/settings", k.admin.ApplySettings().With, nil),
-		post("/api/v1/batches/{batchId}/approve", k.payments.ApproveBatch().With, batch),
-		post("/api/v1/batches/{batchId}/approve-new-rows", k.payments.ApproveNewRows().With, batch),
+		post("/api/v1/batches/{batchId}/approve", k.payments.ApproveBatch().With, batch).slowly(),
+		post("/api/v1/batches/{batchId}/approve-new-rows", k.payments.ApproveNewRows().With, batch).slowly(),
 	)
 }
 

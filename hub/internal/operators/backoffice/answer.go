@@ -1,6 +1,7 @@
 package backoffice
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -12,6 +13,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/operators/action"
 	"github.com/payhub/payhub/internal/ops"
 )
@@ -20,6 +22,8 @@ import (
 type Problem struct {
 	What string `json:"error"`
 	Cure string `json:"cure"`
+	// Fact says the same as a code and fields. Without a more specific one, its code is that of the status.
+	Fact contract.Fact `json:"fact,omitzero"`
 
 	status int
 	cause  error // for the log only
@@ -36,7 +40,31 @@ func (p *Problem) Unwrap() error { return p.cause }
 
 // refuse makes a problem.
 func refuse(status int, cure, format string, args ...any) *Problem {
-	return &Problem{What: fmt.Sprintf(format, args...), Cure: cure, status: status}
+	return &Problem{What: fmt.Sprintf(format, args...), Cure: cure, Fact: factOfStatus(status), status: status}
+}
+
+func factOfStatus(status int) contract.Fact {
+	switch status {
+	case http.StatusUnauthorized, http.StatusForbidden:
+		return contract.Fact{Code: "forbidden"}
+	case http.StatusNotFound, http.StatusGone:
+		return contract.Fact{Code: "not-found"}
+	case http.StatusConflict:
+		return contract.Fact{Code: "conflict"}
+	case http.StatusNotImplemented:
+		return contract.Fact{Code: "unsupported"}
+	case http.StatusServiceUnavailable, http.StatusTooManyRequests:
+		return contract.Fact{Code: "unavailable"}
+	case http.StatusInternalServerError:
+		return contract.Fact{Code: "internal"}
+	}
+	return contract.Fact{Code: "invalid"}
+}
+
+// with gives a problem a specific fact, unless that is empty.
+func (p *Problem) with(fact contract.Fact) *Problem {
+	p.Fact = cmp.Or(fact, p.Fact)
+	return p
 }
 
 // seeSurface is the cure for a request that is wrong in itself.
@@ -129,10 +157,11 @@ var statusOfCode = map[action.Code]int{
 // asProblem turns the rejection of an action into a [Problem], and returns any other error as it is.
 func asProblem(err error) error {
 	if errors.Is(err, action.ErrIDReused) {
-		return refuse(http.StatusConflict, "use a new one", "%s was already used for a different action", headerCorrelation)
+		return refuse(http.StatusConflict, "use a new one", "%s was already used for a different action", headerCorrelation).
+			with(contract.Fact{Code: "sent-before"})
 	}
 	if rejection, ok := errors.AsType[*action.Error](err); ok {
-		return refuse(statusOfCode[rejection.Code], rejection.Hint, "%s", rejection.Message)
+		return refuse(statusOfCode[rejection.Code], rejection.Hint, "%s", rejection.Message).with(rejection.Fact)
 	}
 	return err
 }
@@ -149,7 +178,8 @@ func (a *API) problem(r *http.Request, err error) *Problem {
 	case errors.Is(err, ops.ErrFilter), errors.Is(err, ops.ErrCursor):
 		return wrong("%v", err)
 	case errors.Is(err, ops.ErrTooMuch):
-		return refuse(http.StatusUnprocessableEntity, "filter by time, id or state", "the query was aborted because it reads too many rows")
+		return refuse(http.StatusUnprocessableEntity, "filter by time, id or state", "the query was aborted because it reads too many rows").
+			with(contract.Fact{Code: "too-many-rows"})
 	case errors.Is(err, ops.ErrUnavailable):
 		p = refuse(http.StatusServiceUnavailable,
 			"payments continue unless payhub place list shows their ledger as down; see the log for the error",

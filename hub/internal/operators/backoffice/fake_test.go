@@ -19,6 +19,7 @@ import (
 	"github.com/payhub/payhub/engine/gatewaypb"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/hub/internal/orders/intake"
 )
 
 // engine is an engine in memory, as far as operators need one: it runs the flow operator-action, and writes down what is done
@@ -254,7 +255,8 @@ type refunds struct {
 	given map[string]string // amounts by original
 }
 
-func (r *refunds) Refund(_ context.Context, tenant, original, _ string, amount *contract.Amount, _ string) (string, error) {
+func (r *refunds) Refund(_ context.Context, tenant, _ string, o intake.RefundOrder) (string, error) {
+	original, amount := o.Of, o.Amount
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	text := "all of it"

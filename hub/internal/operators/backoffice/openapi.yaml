@@ -132,7 +132,7 @@ paths:
         - {name: reference, in: query, schema: {type: string}, description: "any id or reference, also of a scheme or ledger"}
         - {name: payer, in: query, schema: {type: string}, description: "identifier of the payer"}
         - {name: payee, in: query, schema: {type: string}, description: "identifier of the payee"}
-        - {name: party, in: query, schema: {type: string}, description: "identifier of either"}
+        - {name: party, in: query, schema: {type: string}, description: "identifier of either, or the beginning of a holder's name"}
         - {name: amount, in: query, schema: {type: string}, description: "such as 10.50"}
         - {name: currency, in: query, schema: {type: string}, description: "such as USD"}
         - {name: error, in: query, schema: {type: string}, description: "the code that it was rejected with, such as INSUFFICIENT_FUNDS, or a part of the reason"}
@@ -192,7 +192,7 @@ paths:
         - {name: reference, in: query, schema: {type: string}, description: "any id or reference, also of a scheme or ledger"}
         - {name: payer, in: query, schema: {type: string}, description: "identifier of the payer"}
         - {name: payee, in: query, schema: {type: string}, description: "identifier of the payee"}
-        - {name: party, in: query, schema: {type: string}, description: "identifier of either"}
+        - {name: party, in: query, schema: {type: string}, description: "identifier of either, or the beginning of a holder's name"}
         - {name: amount, in: query, schema: {type: string}, description: "such as 10.50"}
         - {name: currency, in: query, schema: {type: string}, description: "such as USD"}
         - {name: error, in: query, schema: {type: string}, description: "the code that it was rejected with, such as INSUFFICIENT_FUNDS, or a part of the reason"}
@@ -631,6 +631,7 @@ paths:
       description: "An empty assignee removes the owner."
       parameters:
         - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Preview"}
         - {$ref: "#/components/parameters/Correlation"}
         - {$ref: "#/components/parameters/Operator"}
       requestBody:
@@ -659,6 +660,7 @@ paths:
       description: "The reason is the note."
       parameters:
         - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Preview"}
         - {$ref: "#/components/parameters/Correlation"}
         - {$ref: "#/components/parameters/Operator"}
       requestBody:
@@ -687,6 +689,7 @@ paths:
       description: "The action must be among the actions of each break."
       parameters:
         - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Preview"}
         - {$ref: "#/components/parameters/Correlation"}
         - {$ref: "#/components/parameters/Operator"}
       requestBody:
@@ -715,6 +718,7 @@ paths:
       description: "The kind must be among the bookings of each break's item. It always needs an approval."
       parameters:
         - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Preview"}
         - {$ref: "#/components/parameters/Correlation"}
         - {$ref: "#/components/parameters/Operator"}
       requestBody:
@@ -743,6 +747,7 @@ paths:
       description: "Each difference opens as a new break. A credit or a return has moved money, and gets 409. It always needs an approval."
       parameters:
         - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Preview"}
         - {$ref: "#/components/parameters/Correlation"}
         - {$ref: "#/components/parameters/Operator"}
       requestBody:
@@ -773,6 +778,7 @@ paths:
         - {name: tenant, in: path, required: true, schema: {type: string}}
         - {name: id, in: path, required: true, schema: {type: string}}
         - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Preview"}
         - {$ref: "#/components/parameters/Correlation"}
         - {$ref: "#/components/parameters/Operator"}
       requestBody:
@@ -886,6 +892,7 @@ paths:
       description: "The action must be among the actions of each break. It always needs an approval."
       parameters:
         - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Preview"}
         - {$ref: "#/components/parameters/Correlation"}
         - {$ref: "#/components/parameters/Operator"}
       requestBody:
@@ -914,6 +921,7 @@ paths:
       description: "The action must be among the actions of each break. It always needs an approval."
       parameters:
         - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Preview"}
         - {$ref: "#/components/parameters/Correlation"}
         - {$ref: "#/components/parameters/Operator"}
       requestBody:
@@ -1028,6 +1036,7 @@ paths:
         - {name: tenant, in: path, required: true, schema: {type: string}}
         - {name: date, in: path, required: true, schema: {type: string}}
         - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Preview"}
         - {$ref: "#/components/parameters/Correlation"}
         - {$ref: "#/components/parameters/Operator"}
       requestBody:
@@ -1160,6 +1169,7 @@ paths:
       parameters:
         - {name: id, in: path, required: true, schema: {type: string}}
         - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Preview"}
         - {$ref: "#/components/parameters/Correlation"}
         - {$ref: "#/components/parameters/Operator"}
       requestBody:
@@ -1189,6 +1199,7 @@ paths:
       parameters:
         - {name: id, in: path, required: true, schema: {type: string}}
         - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Preview"}
         - {$ref: "#/components/parameters/Correlation"}
         - {$ref: "#/components/parameters/Operator"}
       requestBody:
@@ -1338,6 +1349,7 @@ paths:
       parameters:
         - {name: id, in: path, required: true, schema: {type: string}}
         - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Preview"}
         - {$ref: "#/components/parameters/Correlation"}
         - {$ref: "#/components/parameters/Operator"}
       requestBody:
@@ -1366,6 +1378,7 @@ paths:
       parameters:
         - {name: id, in: path, required: true, schema: {type: string}}
         - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Preview"}
         - {$ref: "#/components/parameters/Correlation"}
         - {$ref: "#/components/parameters/Operator"}
       requestBody:
@@ -1395,6 +1408,7 @@ paths:
       parameters:
         - {name: id, in: path, required: true, schema: {type: string}}
         - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Preview"}
         - {$ref: "#/components/parameters/Correlation"}
         - {$ref: "#/components/parameters/Operator"}
       requestBody:
@@ -1423,6 +1437,7 @@ paths:
       parameters:
         - {name: id, in: path, required: true, schema: {type: string}}
         - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Preview"}
         - {$ref: "#/components/parameters/Correlation"}
         - {$ref: "#/components/parameters/Operator"}
       requestBody:
@@ -1451,6 +1466,7 @@ paths:
       description: "Up to 1000, with a result for each."
       parameters:
         - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Preview"}
         - {$ref: "#/components/parameters/Correlation"}
         - {$ref: "#/components/parameters/Operator"}
       requestBody:
@@ -1480,6 +1496,7 @@ paths:
       parameters:
         - {name: key, in: path, required: true, schema: {type: string}}
         - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Preview"}
         - {$ref: "#/components/parameters/Correlation"}
         - {$ref: "#/components/parameters/Operator"}
       requestBody:
@@ -1546,6 +1563,7 @@ paths:
       parameters:
         - {name: tenant, in: path, required: true, schema: {type: string}}
         - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Preview"}
         - {$ref: "#/components/parameters/Correlation"}
         - {$ref: "#/components/parameters/Operator"}
       requestBody:
@@ -1568,6 +1586,7 @@ paths:
         - {name: tenant, in: path, required: true, schema: {type: string}}
         - {name: account, in: path, required: true, schema: {type: string}}
         - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Preview"}
         - {$ref: "#/components/parameters/Correlation"}
         - {$ref: "#/components/parameters/Operator"}
       requestBody:
@@ -1602,6 +1621,7 @@ paths:
       parameters:
         - {name: tenant, in: path, required: true, schema: {type: string}}
         - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Preview"}
         - {$ref: "#/components/parameters/Correlation"}
         - {$ref: "#/components/parameters/Operator"}
       requestBody:
@@ -1626,6 +1646,7 @@ paths:
       parameters:
         - {name: tenant, in: path, required: true, schema: {type: string}}
         - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Preview"}
         - {$ref: "#/components/parameters/Correlation"}
         - {$ref: "#/components/parameters/Operator"}
       requestBody:
@@ -1674,6 +1695,7 @@ paths:
       description: "It needs the role administrator. Under maker-checker it always needs an approval."
       parameters:
         - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Preview"}
         - {$ref: "#/components/parameters/Correlation"}
         - {$ref: "#/components/parameters/Operator"}
       requestBody:
@@ -1751,6 +1773,7 @@ paths:
         - {name: tenant, in: path, required: true, schema: {type: string}}
         - {name: id, in: path, required: true, schema: {type: string}}
         - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Preview"}
         - {$ref: "#/components/parameters/Correlation"}
         - {$ref: "#/components/parameters/Operator"}
       requestBody:
@@ -1788,6 +1811,7 @@ paths:
         - {name: tenant, in: path, required: true, schema: {type: string}}
         - {name: key, in: path, required: true, description: "the name of the client", schema: {type: string}}
         - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Preview"}
         - {$ref: "#/components/parameters/Correlation"}
         - {$ref: "#/components/parameters/Operator"}
       requestBody:
@@ -1819,6 +1843,7 @@ paths:
         - {name: tenant, in: path, required: true, schema: {type: string}}
         - {name: key, in: path, required: true, description: "the name of the client", schema: {type: string}}
         - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Preview"}
         - {$ref: "#/components/parameters/Correlation"}
         - {$ref: "#/components/parameters/Operator"}
       requestBody:
@@ -1850,6 +1875,7 @@ paths:
         - {name: tenant, in: path, required: true, schema: {type: string}}
         - {name: key, in: path, required: true, description: "the id of a key, or the name of a client for all its issued keys", schema: {type: string}}
         - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Preview"}
         - {$ref: "#/components/parameters/Correlation"}
         - {$ref: "#/components/parameters/Operator"}
       requestBody:
@@ -1888,6 +1914,7 @@ paths:
         - {name: tenant, in: path, required: true, schema: {type: string}}
         - {name: key, in: path, required: true, description: "the name of the key", schema: {type: string}}
         - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Preview"}
         - {$ref: "#/components/parameters/Correlation"}
         - {$ref: "#/components/parameters/Operator"}
       requestBody:
@@ -1908,6 +1935,7 @@ paths:
       description: "It reads the operations store from before the restore. Then the restored payments and batches continue."
       parameters:
         - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Preview"}
         - {$ref: "#/components/parameters/Correlation"}
         - {$ref: "#/components/parameters/Operator"}
       requestBody:
@@ -1928,6 +1956,7 @@ paths:
       description: "The restored payments and batches continue, also any that were cancelled after the backup."
       parameters:
         - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Preview"}
         - {$ref: "#/components/parameters/Correlation"}
         - {$ref: "#/components/parameters/Operator"}
       requestBody:
@@ -1950,6 +1979,7 @@ paths:
         - {name: tenant, in: path, required: true, schema: {type: string}}
         - {name: rail, in: path, required: true, schema: {type: string}}
         - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Preview"}
         - {$ref: "#/components/parameters/Correlation"}
         - {$ref: "#/components/parameters/Operator"}
       requestBody:
@@ -1972,6 +2002,7 @@ paths:
         - {name: tenant, in: path, required: true, schema: {type: string}}
         - {name: rail, in: path, required: true, schema: {type: string}}
         - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Preview"}
         - {$ref: "#/components/parameters/Correlation"}
         - {$ref: "#/components/parameters/Operator"}
       requestBody:
@@ -1994,6 +2025,7 @@ paths:
         - {name: tenant, in: path, required: true, schema: {type: string}}
         - {name: rail, in: path, required: true, schema: {type: string}}
         - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Preview"}
         - {$ref: "#/components/parameters/Correlation"}
         - {$ref: "#/components/parameters/Operator"}
       requestBody:
@@ -2054,6 +2086,7 @@ paths:
         - {name: rail, in: path, required: true, schema: {type: string}}
         - {name: id, in: path, required: true, schema: {type: string}}
         - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Preview"}
         - {$ref: "#/components/parameters/Correlation"}
         - {$ref: "#/components/parameters/Operator"}
       requestBody:
@@ -2077,6 +2110,7 @@ paths:
         - {name: rail, in: path, required: true, schema: {type: string}}
         - {name: id, in: path, required: true, schema: {type: string}}
         - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Preview"}
         - {$ref: "#/components/parameters/Correlation"}
         - {$ref: "#/components/parameters/Operator"}
       requestBody:
@@ -2123,6 +2157,7 @@ paths:
         - {name: tenant, in: path, required: true, schema: {type: string}}
         - {name: rail, in: path, required: true, schema: {type: string}}
         - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Preview"}
         - {$ref: "#/components/parameters/Correlation"}
         - {$ref: "#/components/parameters/Operator"}
       requestBody:
@@ -2176,6 +2211,7 @@ paths:
       parameters:
         - {name: id, in: path, required: true, schema: {type: string}}
         - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Preview"}
         - {$ref: "#/components/parameters/Correlation"}
         - {$ref: "#/components/parameters/Operator"}
       requestBody:
@@ -2197,6 +2233,7 @@ paths:
       parameters:
         - {name: id, in: path, required: true, schema: {type: string}}
         - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Preview"}
         - {$ref: "#/components/parameters/Correlation"}
         - {$ref: "#/components/parameters/Operator"}
       requestBody:
@@ -2218,6 +2255,7 @@ paths:
       parameters:
         - {name: id, in: path, required: true, schema: {type: string}}
         - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Preview"}
         - {$ref: "#/components/parameters/Correlation"}
         - {$ref: "#/components/parameters/Operator"}
       requestBody:
@@ -2239,6 +2277,7 @@ paths:
       parameters:
         - {name: id, in: path, required: true, schema: {type: string}}
         - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Preview"}
         - {$ref: "#/components/parameters/Correlation"}
         - {$ref: "#/components/parameters/Operator"}
       requestBody:
@@ -2309,6 +2348,7 @@ paths:
       parameters:
         - {name: id, in: path, required: true, schema: {type: string}}
         - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Preview"}
         - {$ref: "#/components/parameters/Correlation"}
         - {$ref: "#/components/parameters/Operator"}
       requestBody:
@@ -2331,6 +2371,7 @@ paths:
         - {name: tenant, in: path, required: true, schema: {type: string}}
         - {name: account, in: path, required: true, schema: {type: string}}
         - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Preview"}
         - {$ref: "#/components/parameters/Correlation"}
         - {$ref: "#/components/parameters/Operator"}
       requestBody:
@@ -2353,6 +2394,7 @@ paths:
         - {name: tenant, in: path, required: true, schema: {type: string}}
         - {name: account, in: path, required: true, schema: {type: string}}
         - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Preview"}
         - {$ref: "#/components/parameters/Correlation"}
         - {$ref: "#/components/parameters/Operator"}
       requestBody:
@@ -2375,6 +2417,7 @@ paths:
         - {name: tenant, in: path, required: true, schema: {type: string}}
         - {name: account, in: path, required: true, schema: {type: string}}
         - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Preview"}
         - {$ref: "#/components/parameters/Correlation"}
         - {$ref: "#/components/parameters/Operator"}
       requestBody:
@@ -2400,6 +2443,7 @@ paths:
       description: "Up to 1000, with a result for each."
       parameters:
         - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Preview"}
         - {$ref: "#/components/parameters/Correlation"}
         - {$ref: "#/components/parameters/Operator"}
       requestBody:
@@ -2428,6 +2472,7 @@ paths:
       description: "Up to 1000, oldest first, with a result for each. Elements with equal ids are mapped by default."
       parameters:
         - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Preview"}
         - {$ref: "#/components/parameters/Correlation"}
         - {$ref: "#/components/parameters/Operator"}
       requestBody:
@@ -2457,6 +2502,7 @@ paths:
       parameters:
         - {name: key, in: path, required: true, schema: {type: string}}
         - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Preview"}
         - {$ref: "#/components/parameters/Correlation"}
         - {$ref: "#/components/parameters/Operator"}
       requestBody:
@@ -2485,6 +2531,7 @@ paths:
       parameters:
         - {name: key, in: path, required: true, schema: {type: string}}
         - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Preview"}
         - {$ref: "#/components/parameters/Correlation"}
         - {$ref: "#/components/parameters/Operator"}
       requestBody:
@@ -2514,6 +2561,7 @@ paths:
       parameters:
         - {name: key, in: path, required: true, schema: {type: string}}
         - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Preview"}
         - {$ref: "#/components/parameters/Correlation"}
         - {$ref: "#/components/parameters/Operator"}
       requestBody:
@@ -2544,6 +2592,7 @@ paths:
         - {name: key, in: path, required: true, schema: {type: string}}
         - {name: action, in: path, required: true, schema: {type: string, enum: [attach, compensate, refund, dismiss]}}
         - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Preview"}
         - {$ref: "#/components/parameters/Correlation"}
         - {$ref: "#/components/parameters/Operator"}
       requestBody:
@@ -2571,19 +2620,21 @@ paths:
       summary: "Approve another operator's action"
       parameters:
         - {name: id, in: path, required: true, schema: {type: string}}
+        - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Preview"}
         - {$ref: "#/components/parameters/Operator"}
       requestBody:
         required: true
         content:
           application/json:
-            schema: {$ref: "#/components/schemas/Why"}
+            schema: {$ref: "#/components/schemas/Approval"}
             example: {reason: confirmed by the customer}
       responses:
         "200":
           description: OK
           content:
             application/json:
-              schema: {$ref: "#/components/schemas/Action"}
+              schema: {oneOf: [{$ref: "#/components/schemas/Action"}, {$ref: "#/components/schemas/Preview"}]}
         "202":
           description: "Accepted and durably stored; the action is running or pending approval"
           content:
@@ -2651,7 +2702,7 @@ paths:
         - {name: direction, in: query, schema: {type: string}, description: "OUTGOING or INCOMING"}
         - {name: sortedBy, in: query, schema: {type: string}, description: "startedAt, completedAt, amount, currency, status, transactionId, payerPartyId or payeePartyId"}
         - {name: sortedOrder, in: query, schema: {type: string}, description: "ASC or DESC"}
-        - {name: partyId, in: query, schema: {type: string}, description: "identifier of either"}
+        - {name: partyId, in: query, schema: {type: string}, description: "identifier of either, or the beginning of a holder's name"}
         - {name: partyIdType, in: query, schema: {type: string}, description: "such as MSISDN"}
         - {name: externalId, in: query, schema: {type: string}, description: "the caller's reference"}
         - {name: amount, in: query, schema: {type: string}, description: "such as 10.50"}
@@ -2919,13 +2970,14 @@ paths:
       parameters:
         - {name: batchId, in: path, required: true, schema: {type: string}}
         - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Preview"}
         - {$ref: "#/components/parameters/Correlation"}
         - {$ref: "#/components/parameters/Operator"}
       requestBody:
         required: true
         content:
           application/json:
-            schema: {type: object, required: [reason], properties: {reason: {type: string}}}
+            schema: {$ref: "#/components/schemas/Approval"}
             example: {reason: the wages for May}
       responses:
         "200": {$ref: "#/components/responses/AccountAction"}
@@ -2940,13 +2992,14 @@ paths:
       parameters:
         - {name: batchId, in: path, required: true, schema: {type: string}}
         - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Preview"}
         - {$ref: "#/components/parameters/Correlation"}
         - {$ref: "#/components/parameters/Operator"}
       requestBody:
         required: true
         content:
           application/json:
-            schema: {type: object, required: [reason], properties: {reason: {type: string}}}
+            schema: {$ref: "#/components/schemas/Approval"}
             example: {reason: the wages for May}
       responses:
         "200": {$ref: "#/components/responses/AccountAction"}
@@ -3117,6 +3170,7 @@ components:
     Order: {name: order, in: query, schema: {type: string}, description: "asc or desc"}
     Total: {name: total, in: query, schema: {type: boolean}, description: "true: count all rows, up to 10,000"}
     DryRun: {name: dryRun, in: query, schema: {type: boolean}, description: "true: preview the action without executing it"}
+    Preview: {name: preview, in: query, schema: {type: string}, description: "the previewId of a dry run; the request gets 409 if it or its effect is no longer that one"}
     Correlation: {name: X-CorrelationID, in: header, schema: {type: string, maxLength: 128}, description: "idempotency key of the action"}
     Operator: {name: X-Operator, in: header, schema: {type: string, maxLength: 128}, description: "the operator's name, in payhub dev only; default dev"}
     Tenant: {name: Platform-TenantId, in: header, required: true, schema: {type: string, maxLength: 64}, description: "the tenant"}
@@ -3144,6 +3198,7 @@ components:
       properties:
         error: {type: string}
         cure: {type: string}
+        fact: {$ref: "#/components/schemas/Fact"}
         violations: {type: array, items: {type: string}, description: "of an invalid batch file"}
         sheet: {$ref: "#/components/schemas/BatchSheet"}
     Why:
@@ -3233,6 +3288,7 @@ components:
         comment: {type: string, maxLength: 512, description: Payment Hub EE's name of the reason}
         amount: {$ref: "#/components/schemas/Amount"}
         despite: {type: string, description: "an ABORTED refund whose rejection its place has not confirmed, or one whose flow has ended without a transfer. It stops counting, and the action needs an approver"}
+        returnFees: {type: boolean, description: "also return the payment's fees, in full"}
         holder: {type: string, description: "the payment from whose credit the money comes, if assignments or corrections have moved it. The action needs an approver"}
         tenantId: {type: string, description: "the payee's tenant, for an incoming scheme payment; the id in the path is then the scheme's transfer id"}
     Amount:
@@ -3264,7 +3320,7 @@ components:
         state: {type: string, enum: [WAITING, RUNNING, DONE, PARTLY, FAILED, REFUSED, EXPIRED, SUSPENDED, CANCELLED]}
         changedAt: {$ref: "#/components/schemas/Time"}
         action: {$ref: "#/components/schemas/Order"}
-        approval: {type: object, required: [approve, by, reason, at], properties: {approve: {type: boolean}, by: {type: string}, subject: {type: string}, reason: {type: string}, at: {type: string, format: date-time}}}
+        approval: {type: object, required: [approve, by, reason, at], properties: {approve: {type: boolean}, leaveOut: {type: array, items: {type: integer}}, by: {type: string}, subject: {type: string}, reason: {type: string}, at: {type: string, format: date-time}}}
         actionResult: {type: object, required: [outcome], properties: {outcome: {type: string, enum: [done, partly, failed, expired, suspended, cancelled]}, items: {type: array, items: {$ref: "#/components/schemas/ActionItem"}}}}
         actionSuspension: {$ref: "#/components/schemas/Intervention"}
         actionCancellation: {$ref: "#/components/schemas/Intervention"}
@@ -3305,6 +3361,8 @@ components:
         settle: {type: string, description: "settle: attach, compensate, refund or dismiss"}
         attach: {$ref: "#/components/schemas/Attachment"}
         pending: {type: boolean, description: "decide: the operation was pending, and not in doubt"}
+        returnFees: {type: boolean, description: "refund: the payment's fees go back too"}
+        leaveOut: {type: array, items: {type: integer}, description: "the numbers of the rows of a batch that are not paid"}
         identity: {type: string, description: "confirm-move: the digest that names the new system"}
         assignee: {type: string, description: "assign-break: the new owner"}
         since: {type: string, description: "recover: when the backup was taken"}
@@ -3525,6 +3583,36 @@ components:
         detail: {type: string}
         gone: {type: boolean, description: "the target does not exist or has ended"}
         refundId: {type: string, description: transaction id of the refund}
+        fact: {$ref: "#/components/schemas/Fact"}
+    Fact:
+      type: object
+      description: "An error, a result or a note, as a code and fields. Tolerate a code that you do not know."
+      required: [code]
+      additionalProperties: false
+      properties:
+        code: {type: string}
+        account: {type: string}
+        holder: {type: string}
+        amount: {$ref: "#/components/schemas/Amount"}
+        fee: {$ref: "#/components/schemas/Amount"}
+        limit: {$ref: "#/components/schemas/Amount"}
+        accountBalance:
+          description: "what the account has available now and after the action; masked for a viewer"
+          type: object
+          required: [before]
+          properties: {before: {$ref: "#/components/schemas/Amount"}, after: {$ref: "#/components/schemas/Amount"}}
+        count: {type: integer}
+        reasonCode: {type: string, description: "the code with which an account or a payment was rejected"}
+        transactionId: {type: string}
+        state: {type: string}
+
+    Approval:
+      type: object
+      required: [reason]
+      properties:
+        reason: {type: string}
+        leaveOut: {type: array, items: {type: integer}, description: "the numbers of the rows of a batch that are not paid"}
+
     Preview:
       type: object
       required: [kind, touches, targets, approval, effect]
@@ -3539,6 +3627,7 @@ components:
         decision: {type: string, description: "as the action would have it, like operation and settle"}
         operation: {type: string}
         settle: {type: string}
+        previewId: {type: string, description: "give it as the parameter preview, to confirm exactly this"}
     Whereabouts:
       type: object
       required: [held, owed, linked]
@@ -3573,6 +3662,8 @@ components:
         tenantId: {type: string}
         account: {type: string, description: "the holder's or the debtor's"}
         rail: {type: string, description: "set for money that was paid out"}
+        refundFees: {$ref: "#/components/schemas/Amount"}
+        net: {$ref: "#/components/schemas/Amount"}
         amount: {$ref: "#/components/schemas/Amount"}
     RejectedRequest:
       type: object
@@ -3610,21 +3701,25 @@ components:
         approval: {type: string, enum: [always, maker-checker, if-listed], description: "when it needs a second user: always, if operations.fourEyes lists any kind, or if that lists this kind. Some requests need one in any case"}
         restore: {type: string, enum: [with-its-payment, reapplied, unaffected, lost], description: "what becomes of it if it was done after the backup of a restore"}
         moves: {type: string, enum: [money, nothing]}
+    EffectMovement:
+      type: object
+      additionalProperties: false
+      required: [from, to, amount]
+      properties:
+        from: {$ref: "#/components/schemas/EffectParty"}
+        to: {$ref: "#/components/schemas/EffectParty"}
+        amount: {$ref: "#/components/schemas/Amount"}
+
     Effect:
       type: object
       additionalProperties: false
       description: "What an action does to money. An approval lapses if this has changed when the action is about to run."
       properties:
-        movements:
-          type: array
-          items:
-            type: object
-            additionalProperties: false
-            required: [from, to, amount]
-            properties:
-              from: {$ref: "#/components/schemas/EffectParty"}
-              to: {$ref: "#/components/schemas/EffectParty"}
-              amount: {$ref: "#/components/schemas/Amount"}
+        movements: {type: array, items: {$ref: "#/components/schemas/EffectMovement"}}
+        fees: {type: array, items: {$ref: "#/components/schemas/EffectMovement"}, description: "paid on top of the movements"}
+        priced: {type: boolean, description: "the approval also lapses if the fees change"}
+        notes: {type: array, items: {$ref: "#/components/schemas/Fact"}}
+        failure: {$ref: "#/components/schemas/Fact"}
         attempts: {type: array, items: {type: string}, description: "the operations, submissions or files whose outcome it decides"}
         warnings:
           type: array
@@ -3725,6 +3820,7 @@ components:
               by: {type: string, description: "the caller or the operator"}
               reference: {type: string, description: "the id of the request, the webhook or a later payment, or a receipt"}
               took: {type: integer, description: "how long a step has waited, in ms"}
+              result: {$ref: "#/components/schemas/Fact"}
               until: {$ref: "#/components/schemas/Time"}
               times: {type: integer, description: "set if the entry stands for several equal ones, or for several attempts"}
         failedStarts:
@@ -4661,6 +4757,15 @@ components:
         receipt: {type: string, description: "the rail's reference"}
         reasonCode: {type: string, description: "the code of a rejection; or, in doubt, OUTCOME_UNKNOWN, POSSIBLE_DUPLICATE, DECISION_CONTRADICTED, POSTING_REJECTED, BLOCKED, FLOW_STOPPED or JOURNAL_UNREADABLE"}
         duplicateOf: {type: string, description: "the payment that has the same receipt, or may have the same money"}
+        holder: {type: string, description: "the name that the rail has for the payee, if the caller has given another one"}
+        failure:
+          type: object
+          description: "the fields of a rejection"
+          properties:
+            side: {type: string, enum: [payer, payee]}
+            debit: {$ref: "#/components/schemas/Amount"}
+            fee: {$ref: "#/components/schemas/Amount"}
+            period: {type: string, description: "of the payer's limit: hour, day, week or month"}
         undone: {type: string, enum: [RETURNED, PARTLY_RETURNED, REFUNDED, PARTLY_REFUNDED]}
     Volumes:
       type: object
@@ -4853,7 +4958,7 @@ components:
         options: {type: object, description: "those that it was sent with"}
         layout: {type: object, description: "the saved layout that it is read with"}
         rows: {type: integer}
-        totals: {type: array, description: "the sums of its positive and of its negative rows", items: {$ref: "#/components/schemas/Amount"}}
+        totals: {type: array, description: "the sums of its positive and of its negative rows that have moved money", items: {$ref: "#/components/schemas/Amount"}}
         balances: {type: array, items: {type: object, required: [opening, closing], properties: {account: {type: string}, opening: {$ref: "#/components/schemas/Amount"}, closing: {$ref: "#/components/schemas/Amount"}}}}
         newAccounts: {type: array, items: {type: string}}
     StatementSummary:
@@ -5088,7 +5193,7 @@ components:
         changes: {type: array, items: {$ref: "#/components/schemas/DayEntry"}, description: "what has changed since the signature"}
         journal:
           type: array
-          items: {type: object, required: [ledgerAccount, currency, memo], properties: {ledgerAccount: {type: string}, currency: {type: string}, debit: {type: string}, credit: {type: string}, memo: {type: string}}}
+          items: {type: object, required: [ledgerAccount, currency, memo], properties: {ledgerAccount: {type: string}, currency: {type: string}, debit: {type: string}, credit: {type: string}, memo: {type: string}, category: {type: string}, adjusts: {type: string}, grant: {type: string}}}
         openWork: {$ref: "#/components/schemas/SignedWork"}
         openBreaks: {type: integer}
         openItems: {type: array, items: {$ref: "#/components/schemas/OpenItem"}, description: "they add up to the difference of each position"}

@@ -143,7 +143,7 @@ func (a *API) engineRoutes(s subjects) []route {
 	return []route{
 		{"GET /api/v1/action-kinds", a.listKinds},
 		{"GET /api/v1/actions/{id}", a.showAction},
-		{"POST /api/v1/actions/{id}/approve", a.answerAction(true)},
+		{"POST /api/v1/actions/{id}/approve", slowly(a.answerAction(true))},
 		{"POST /api/v1/actions/{id}/refuse", a.answerAction(false)},
 		{"GET /api/v1/settings", s.admin.listVersions},
 		{"GET /api/v1/ledgers/{tenant}/accounts", s.places.listAccounts},

@@ -2,6 +2,7 @@ package backoffice
 
 import (
 	"cmp"
+	"context"
 	"log/slog"
 	"net/url"
 	"strconv"
@@ -11,6 +12,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/execution/places"
 	"github.com/payhub/payhub/hub/internal/operators/action"
 	"github.com/payhub/payhub/hub/internal/operators/action/payments"
+	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/ops"
 )
 
@@ -41,7 +43,7 @@ func (a *transferAPI) listTransfers(r *request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	f, err := q.transfers()
+	f, err := q.transfers(r.Context())
 	if err != nil {
 		return nil, err
 	}
@@ -57,7 +59,7 @@ func (a *transferAPI) listTransfers(r *request) (any, error) {
 }
 
 // transfers reads the filter of payments. Several states are separated by commas.
-func (q parameters) transfers() (f ops.PaymentFilter, err error) {
+func (q parameters) transfers(ctx context.Context) (f ops.PaymentFilter, err error) {
 	f.TransferFilter = ops.TransferFilter{
 		Tenant: q.Get("tenant"), PayeeTenant: q.Get("payeeTenant"), AnyTenant: q.Get("anyTenant"), ClientRef: q.Get("clientRefId"),
 		CorrelationID: q.Get("clientCorrelationId"), BatchID: q.Get("batchId"), Reference: q.Get("reference"),
@@ -73,7 +75,7 @@ func (q parameters) transfers() (f ops.PaymentFilter, err error) {
 	if states := q.Get("state"); states != "" {
 		f.States = strings.Split(states, ",")
 	}
-	f.Flow = q.Get("flow")
+	f.Flow, f.ByHolder = q.Get("flow"), !auth.Masked(ctx) // A hit would reveal a name that a viewer may not see.
 	if text := q.Get("version"); text != "" {
 		version, err := strconv.ParseInt(text, 10, 32)
 		if err != nil || version < 1 || f.Flow == "" {

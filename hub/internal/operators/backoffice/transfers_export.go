@@ -60,7 +60,7 @@ func (a *transferAPI) exportTransfers(r *request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	f, err := q.transfers()
+	f, err := q.transfers(r.Context())
 	if err != nil {
 		return nil, err
 	}

@@ -38,6 +38,8 @@ type Entry struct {
 	// Code is the cause of a rejection or a doubt.
 	Code   string          `json:"code,omitempty"`
 	Amount contract.Amount `json:"amount,omitzero"`
+	// Result is that of an action, which Detail has in English.
+	Result contract.Fact `json:"result,omitzero"`
 	// By is the caller or the operator. Reference is the id of the request, the webhook or the sequel, or a receipt.
 	By        string `json:"by,omitempty"`
 	Reference string `json:"reference,omitempty"`

@@ -207,7 +207,7 @@ func actionEntries(a ops.Action) []Entry {
 	}
 	end := newEntry(max(a.ChangedAt, entries[len(entries)-1].At), Action, "action."+string(a.State), name)
 	if a.Result != nil && len(a.Result.Items) == 1 { // The other items of a bulk action are about other payments.
-		end.Detail = a.Result.Items[0].Detail
+		end.Detail, end.Result = a.Result.Items[0].Detail, a.Result.Items[0].Fact
 	}
 	return append(entries, end)
 }

@@ -2,7 +2,10 @@ package batch
 
 import (
 	"context"
+	"crypto/sha256"
 	"errors"
+	"fmt"
+	"slices"
 	"strconv"
 	"time"
 
@@ -28,6 +31,8 @@ type Decision struct {
 	By       string `json:"by"`
 	// NewRowsOnly approves only the rows that are no duplicates when the batch starts.
 	NewRowsOnly bool `json:"newRowsOnly,omitempty"`
+	// LeaveOut has the numbers of the rows that are not paid, in ascending order.
+	LeaveOut []int `json:"leaveOut,omitempty"`
 	// Checked is true if a second user has approved the decision.
 	Checked bool `json:"checked,omitempty"`
 	// Reason is empty if the operator gave none, or if an action has it.
@@ -46,10 +51,39 @@ type decisionRecord struct {
 var ErrDraft = errors.New("an operator has prepared this batch, so a second user must approve it")
 
 func (d Decision) hash() []byte {
+	hash := strconv.AppendBool(nil, d.Approved)
 	if d.Approved && d.NewRowsOnly {
-		return []byte("new rows")
+		hash = []byte("new rows")
 	}
-	return strconv.AppendBool(nil, d.Approved)
+	if len(d.LeaveOut) == 0 {
+		return hash
+	}
+	sum := sha256.Sum256(fmt.Append(hash, d.LeaveOut))
+	return sum[:]
+}
+
+// LeavesOut reports whether the decision names a row as one that is not paid.
+func (d Decision) LeavesOut(row int) bool {
+	_, found := slices.BinarySearch(d.LeaveOut, row)
+	return found
+}
+
+// Pays reports whether an approval pays a row.
+func (d Decision) Pays(row HeldRow) bool {
+	isSkipped := row.SucceededLate || row.Duplicate && d.NewRowsOnly
+	return !isSkipped && !d.LeavesOut(row.Row)
+}
+
+// On returns the decision as it applies to an order. Only two operators may have a retry repeat another file's row.
+func (d Decision) On(order contract.BatchOrder) Decision {
+	d.NewRowsOnly = d.NewRowsOnly || order.Retry != nil && !order.Draft
+	return d
+}
+
+// DecisionOn returns the decision on a batch. It is the zero value if there is none.
+func DecisionOn(ctx context.Context, engine Engine, tenant, id string) (d Decision, err error) {
+	_, err = read(ctx, engine, decisionKey(tenant, id), &d)
+	return d, err
 }
 
 func batchKey(tenant, id string) sdk.OnceKey {
@@ -83,9 +117,7 @@ func Decide(ctx context.Context, engine Engine, tenant, id string, decision Deci
 	if starts && held.Start.Batch.Draft && !decision.Checked {
 		return ErrDraft
 	}
-	if order := held.Start.Batch; order.Retry != nil && !order.Draft { // only two operators may have a retry repeat another file's row
-		decision.NewRowsOnly = true
-	}
+	decision = decision.On(held.Start.Batch)
 	if starts { // it may have been rejected after a backup
 		if err := restored.Check(ctx, engine, time.UnixMilli(held.Start.Batch.TakenAt)); err != nil {
 			return err
@@ -117,18 +149,18 @@ func beginApproved(ctx context.Context, engine Engine, held heldBatch, decision 
 	if err != nil {
 		return err
 	}
-	if decision.NewRowsOnly || s.Batch.Retry != nil {
-		if s.Batch, err = withoutDuplicates(ctx, engine, held, others, decision); err != nil {
+	if decision.NewRowsOnly || s.Batch.Retry != nil || len(decision.LeaveOut) > 0 {
+		if s.Batch, err = approvedPart(ctx, engine, held, others, decision); err != nil {
 			return err
 		}
-		s.DuplicateRows = s.Batch.Submitted.Payments - s.Batch.Payments
+		s.DuplicateRows = s.Batch.Submitted.Payments - s.Batch.Payments - len(decision.LeaveOut)
 	}
 	_, err = begin(ctx, engine, s, held.Hash)
 	return err
 }
 
-// withoutDuplicates stores the rows that a decision pays as a file of their own, and returns the order that pays it.
-func withoutDuplicates(ctx context.Context, engine Engine, held heldBatch, others recentBatches, d Decision) (contract.BatchOrder, error) {
+// approvedPart stores the rows that a decision pays as a file of their own, and returns the order that pays it.
+func approvedPart(ctx context.Context, engine Engine, held heldBatch, others recentBatches, d Decision) (contract.BatchOrder, error) {
 	order := held.Start.Batch
 	all, err := markDuplicates(ctx, engine, held, others)
 	if err != nil {
@@ -137,7 +169,7 @@ func withoutDuplicates(ctx context.Context, engine Engine, held heldBatch, other
 	var fresh Rows
 	totals := map[money.Currency]int64{} // the whole file's totals did not overflow
 	for _, row := range all {
-		if row.SucceededLate || row.Duplicate && d.NewRowsOnly {
+		if !d.Pays(row) {
 			continue
 		}
 		amount := AmountOf(row.BatchRow)

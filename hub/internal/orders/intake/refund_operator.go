@@ -16,29 +16,7 @@ import (
 )
 
 // Refund is [Service.SubmitRefund] for an operator's action, and returns the refund's id. It implements operations.Refunds.
-func (s *Service) Refund(ctx context.Context, tenantID, original, key string, amount *contract.Amount, reason string) (string, error) {
-	return s.refundForOperator(ctx, tenantID, key, RefundOrder{Of: original, Amount: amount, Reason: reason})
-}
-
-// RefundFromHolder is [Service.Refund] with the money of a later holder. After any error but a [ConflictError] the money may be
-// reserved, so the call must be repeated.
-func (s *Service) RefundFromHolder(ctx context.Context, tenantID, original, key string, r lineage.Request, reason string) (string, error) {
-	o := RefundOrder{Of: original, Amount: new(payment.Wire(r.Amount)), Reason: reason, fromHolder: r}
-	return s.refundForOperator(ctx, tenantID, key, o)
-}
-
-// reserveFromHolder reserves before the refund's flow starts. The flow finds that reservation, and so cannot name a holder itself.
-func (o RefundOrder) reserveFromHolder(ctx context.Context, book *refund.Book, id string) error {
-	wanted := o.fromHolder
-	wanted.ID, wanted.TransferID = id, refund.TransferID(o.Tenant.ID, id)
-	_, rejection, err := book.Reserve(ctx, wanted)
-	if err == nil && rejection != nil {
-		return &ConflictError{Field: "holder", Reason: rejection.Reason}
-	}
-	return err
-}
-
-func (s *Service) refundForOperator(ctx context.Context, tenantID, key string, o RefundOrder) (string, error) {
+func (s *Service) Refund(ctx context.Context, tenantID, key string, o RefundOrder) (string, error) {
 	caller, known := s.Tenants.Get(tenantID)
 	if !known {
 		return "", &UnsupportedError{Reason: "the institution that was paid is not a tenant of this hub: only it can refund the payment"}
@@ -54,6 +32,24 @@ func (s *Service) refundForOperator(ctx context.Context, tenantID, key string, o
 		return "", err
 	}
 	return accepted.Key.Key, nil
+}
+
+// RefundFromHolder is [Service.Refund] with the money of a later holder. After any error but a [ConflictError] the money may be
+// reserved, so the call must be repeated.
+func (s *Service) RefundFromHolder(ctx context.Context, tenantID, original, key string, r lineage.Request, reason string) (string, error) {
+	o := RefundOrder{Of: original, Amount: new(payment.Wire(r.Amount)), Reason: reason, fromHolder: r}
+	return s.Refund(ctx, tenantID, key, o)
+}
+
+// reserveFromHolder reserves before the refund's flow starts. The flow finds that reservation, and so cannot name a holder itself.
+func (o RefundOrder) reserveFromHolder(ctx context.Context, book *refund.Book, id string) error {
+	wanted := o.fromHolder
+	wanted.ID, wanted.TransferID = id, refund.TransferID(o.Tenant.ID, id)
+	_, rejection, err := book.Reserve(ctx, wanted)
+	if err == nil && rejection != nil {
+		return &ConflictError{Field: "holder", Reason: rejection.Reason}
+	}
+	return err
 }
 
 // RefundOf returns a tenant's latest refund of a payment that is not ABORTED, or else its last; sdk.ErrNotFound if there is none.

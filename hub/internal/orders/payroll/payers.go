@@ -120,11 +120,10 @@ func (r Reviewer) readBalance(ctx context.Context, order contract.BatchOrder, p 
 	if ctx.Err() != nil {
 		return
 	}
-	accepted, err := batch.PayerOf(ctx, r.Engine, r.Tenant, order, p.rows[0].BatchRow)
+	found, err := r.findPayer(ctx, order, p.rows[0].BatchRow)
 	if err != nil { // The payer is shown as unchecked.
 		return
 	}
-	found := r.findAccount(ctx, p.Party, accepted)
 	if rejection, rejected := found.Rejection(); rejected {
 		p.Cover, p.Code = Unusable, string(rejection.Code)
 		return
@@ -141,6 +140,15 @@ func (r Reviewer) readBalance(ctx context.Context, order contract.BatchOrder, p 
 	if balance, done := r.System.Balance(ctx, party.Account).Value(); done && balance.Available.Currency == p.All.Currency {
 		p.account, p.Available = party.Account, balance.Available
 	}
+}
+
+// findPayer looks up the account that a row will debit.
+func (r Reviewer) findPayer(ctx context.Context, order contract.BatchOrder, row contract.BatchRow) (none ams.Outcome[ams.Party], _ error) {
+	accepted, err := batch.PayerOf(ctx, r.Engine, r.Tenant, order, row)
+	if err != nil {
+		return none, err
+	}
+	return r.findAccount(ctx, row.Payer, accepted), nil
 }
 
 // findAccount looks up the account that a payer had at acceptance, because its alias may lead to another one now. accepted may be nil.

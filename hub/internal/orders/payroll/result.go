@@ -23,13 +23,15 @@ type ResultRow struct {
 	contract.BatchRow
 	// PaymentID is the id that the row's payment has, or would have.
 	PaymentID string
-	// Skipped is true for a duplicate that was left out.
-	Skipped bool
+	// Skipped is true for a row that was not approved. LeftOut is true if an operator has named it; any other is a duplicate.
+	Skipped, LeftOut bool
 }
 
 // Cells returns the values of [ResultColumns].
 func (r ResultRow) Cells(o Outcome) []string {
 	switch {
+	case r.LeftOut:
+		o = Outcome{State: "SKIPPED", Reason: "an operator has left it out"}
 	case r.Skipped:
 		o = Outcome{State: "SKIPPED", Reason: "a recent batch has the same payer, payee and amount"}
 	case o.State == "":
@@ -53,6 +55,13 @@ func EachResultPart(
 		}
 		approved = append(approved, numbers...)
 	}
+	var decision batch.Decision
+	if order.Submitted != nil {
+		var err error
+		if decision, err = batch.DecisionOn(ctx, engine, tenant, order.ID); err != nil {
+			return err
+		}
+	}
 	submitted := order.AsSubmitted()
 	for part := 0; part*contract.BatchPart < submitted.Payments; part++ {
 		stored, err := batch.Part(ctx, engine, tenant, submitted, part)
@@ -63,6 +72,7 @@ func EachResultPart(
 		for i, row := range stored {
 			_, isApproved := slices.BinarySearch(approved, row.Row)
 			rows[i] = ResultRow{BatchRow: row, PaymentID: batch.PaymentKey(tenant, order.ID, row.Row).Key, Skipped: !isApproved}
+			rows[i].LeftOut = decision.LeavesOut(row.Row)
 		}
 		if err := visit(rows); err != nil {
 			return err

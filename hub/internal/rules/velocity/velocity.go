@@ -115,7 +115,7 @@ func (l Limits) apply(
 		}
 		if !fits {
 			reason := "the payment would exceed the payer's limit for the " + string(period)
-			return &payment.Rejection{Code: contract.CodeLimitExceeded, Reason: reason, Step: contract.VarPayerLookup}, nil
+			return &payment.Rejection{Code: contract.CodeLimitExceeded, Reason: reason, Step: contract.VarPayerLookup, Period: string(period)}, nil
 		}
 	}
 	return nil, nil

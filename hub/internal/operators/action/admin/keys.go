@@ -124,11 +124,13 @@ func (k *Kinds) planNewKey(ctx context.Context, r NewKey, change apikeys.Change,
 	case !keyID.MatchString(r.ID), !keyHash.MatchString(r.Hash):
 		return action.Plan{}, action.Invalid("id must be the first 12 characters of the key, and sha256 its hash in lower-case hex")
 	case days < 1, days > apikeys.MaxDays:
-		return action.Plan{}, action.Invalid("days must be from 1 to %d", apikeys.MaxDays)
+		return action.Plan{}, action.Invalid("days must be from 1 to %d", apikeys.MaxDays).
+			With(contract.Fact{Code: "days-invalid", Count: apikeys.MaxDays})
 	case len(change.Accounts) > maxKeyAccounts:
 		return action.Plan{}, action.Invalid("a key can list at most %d accounts", maxKeyAccounts)
 	case k.FileKeys == nil:
-		return action.Plan{}, action.Conflict("set gateway.security.apiKeys, or run payhub dev --keys", "this hub accepts no API keys")
+		return action.Plan{}, action.Conflict("set gateway.security.apiKeys, or run payhub dev --keys", "this hub accepts no API keys").
+			As("no-api-keys")
 	}
 	if err := change.Key().Check(); err != nil {
 		return action.Plan{}, action.Invalid("%v", err)

@@ -46,7 +46,8 @@ func (k *Kinds) addDebit(ctx context.Context, e *action.Effect, t contract.Actio
 	rejection, isRejected := check.Rejection()
 	switch {
 	case isRejected && rejection.Code != ams.CodeInsufficientFunds:
-		return action.Conflict("check the account", "the account cannot be debited: %s", amscall.Reason(rejection))
+		return action.Conflict("check the account", "the account cannot be debited: %s", amscall.Reason(rejection)).
+			With(contract.Fact{Code: "account-rejects", Account: t.Account, Rejection: contract.Code(rejection.Code)})
 	case !isRejected && !isValid:
 		return action.Retry(errNoAccountCheck)
 	}

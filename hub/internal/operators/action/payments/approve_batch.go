@@ -4,11 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/operators/action"
 	"github.com/payhub/payhub/hub/internal/orders/batch"
 	"github.com/payhub/payhub/internal/auth"
@@ -19,6 +21,8 @@ import (
 type BatchApproval struct {
 	Reason string `json:"reason"`
 	Batch  string `json:"-"`
+	// LeaveOut has the numbers of the rows that are not paid.
+	LeaveOut []int `json:"leaveOut"`
 }
 
 // ApproveBatch pays a batch that is held.
@@ -26,9 +30,11 @@ func (k *Kinds) ApproveBatch() action.Kind[BatchApproval] {
 	return action.Kind[BatchApproval]{
 		Rules: action.Rules{
 			Name: contract.ActionApproveBatch, Needs: auth.Money, Approval: action.IfListed, Restore: action.WithItsPayment, Moves: action.Money,
+			HasRows: true,
 		},
 		Plan:      k.planBatchApproval,
 		Effect:    k.batchApprovalEffect,
+		Price:     k.priceBatch,
 		Run:       k.approveBatch,
 		Submitted: k.recordBatchApproval,
 	}
@@ -43,13 +49,18 @@ func (k *Kinds) ApproveNewRows() action.Kind[BatchApproval] {
 
 func (k *Kinds) planBatchApproval(ctx context.Context, _ action.Caller, r BatchApproval) (action.Plan, error) {
 	s, err := k.FindBatch(ctx, r.Batch)
-	return action.Plan{Reason: r.Reason, Approval: s.Draft, Targets: []contract.ActionTarget{{Tenant: s.PayerFSP, Batch: s.BatchID}}}, err
+	plan := action.Plan{Reason: r.Reason, Approval: s.Draft, Targets: []contract.ActionTarget{{Tenant: s.PayerFSP, Batch: s.BatchID}}}
+	plan.Details.LeaveOut = slices.Compact(slices.Sorted(slices.Values(r.LeaveOut)))
+	return plan, err
 }
 
 func (k *Kinds) batchApprovalEffect(ctx context.Context, a contract.OperatorAction) (action.Effect, error) {
 	target := a.Targets[0]
 	s, err := batch.Find(ctx, k.Engine, nil, target.Tenant, target.Batch)
 	if err != nil {
+		return action.Effect{}, err
+	}
+	if err := k.leaveOut(ctx, &s, a.LeaveOut); err != nil {
 		return action.Effect{}, err
 	}
 	var e action.Effect
@@ -76,24 +87,63 @@ func (k *Kinds) batchApprovalEffect(ctx context.Context, a contract.OperatorActi
 			"not confirmed the rejection of the earlier attempt or has returned only a part of it, or two rails have paid it", s.RowsAtRisk)
 	}
 	if s.Status != batch.Held {
-		e.Obstacle = "the batch is " + s.Status + ", and waits for no approval"
+		e.Obstacle, e.Failure = "the batch is "+s.Status+", and waits for no approval", contract.Fact{Code: "batch-decided"}
 	}
 	return e, nil
 }
 
+// leaveOut takes some rows, in ascending order, out of the totals of a held batch.
+func (k *Kinds) leaveOut(ctx context.Context, s *batch.Summary, numbers []int) error {
+	if len(numbers) == 0 || s.Status != batch.Held {
+		return nil
+	}
+	if err := k.checkFormat(ctx, "leaveOut"); err != nil {
+		return err
+	}
+	order, _, err := batch.Submitted(ctx, k.Engine, s.PayerFSP, s.BatchID)
+	if err != nil {
+		return err
+	}
+	rows, err := batch.ReadRows(ctx, k.Engine, s.PayerFSP, order)
+	if err != nil {
+		return err
+	}
+	rows = slices.DeleteFunc(rows, func(row contract.BatchRow) bool { return batch.Decision{LeaveOut: numbers}.LeavesOut(row.Row) })
+	switch {
+	case len(rows)+len(numbers) != s.Total:
+		return action.Invalid("leaveOut must have only the numbers of rows of the batch")
+	case len(rows) == 0:
+		return action.Conflict("reject the batch", "leaveOut has every row").As("no-row-left")
+	}
+	s.Total = len(rows)
+	totals := map[money.Currency]int64{} // The file's totals did not overflow.
+	for _, row := range rows {
+		totals[batch.AmountOf(row).Currency] += batch.AmountOf(row).Minor
+	}
+	for i, sum := range s.Amounts {
+		currency := money.Currency(sum.Currency)
+		s.Amounts[i].TotalAmount = money.Amount{Minor: totals[currency], Currency: currency}.Decimal()
+	}
+	return nil
+}
+
+func decisionOf(a contract.OperatorAction) batch.Decision {
+	return batch.Decision{
+		Approved: true, By: a.By, NewRowsOnly: a.Kind == contract.ActionApproveNewRows, LeaveOut: a.LeaveOut, Checked: a.Approval,
+	}
+}
+
 // approveBatch starts a batch that is held.
 func (k *Kinds) approveBatch(ctx context.Context, a contract.OperatorAction, t contract.ActionTarget) (contract.ActionItem, error) {
-	decision := batch.Decision{Approved: true, By: a.By, NewRowsOnly: a.Kind == contract.ActionApproveNewRows}
-	decision.Checked = a.Approval
-	switch err := batch.Decide(ctx, k.Engine, t.Tenant, t.Batch, decision); {
+	switch err := batch.Decide(ctx, k.Engine, t.Tenant, t.Batch, decisionOf(a)); {
 	case errors.Is(err, sdk.ErrNotFound):
-		return action.Gone(action.Failed("the tenant has no such batch pending approval")), nil
+		return action.Gone(action.Failed("the tenant has no such batch pending approval").Stating(contract.Fact{Code: "batch-decided"})), nil
 	case errors.Is(err, sdk.ErrKeyReused):
-		return action.Failed("another decision on the batch was made in the meantime"), nil
+		return action.Failed("another decision on the batch was made in the meantime").Stating(contract.Fact{Code: "batch-decided"}), nil
 	case err != nil:
 		return contract.ActionItem{}, err
 	}
-	return action.Succeeded("the batch is being paid"), nil
+	return action.Succeeded("the batch is being paid").Stating(contract.Fact{Code: "batch-started"}), nil
 }
 
 // recordBatchApproval lets the rejection of a batch end an action that waits to approve it.

@@ -83,7 +83,7 @@ func (k *Kinds) toAssign(ctx context.Context, r Assignment, leg string) (d drawn
 	if d.transfer, err = k.Store.Transfer(ctx, r.Payment); err != nil {
 		return d, err
 	}
-	notThere := action.Conflict("see payhub payment suspense", "the payment's money is not in a suspense account")
+	notThere := action.Conflict("see payhub payment suspense", "the payment's money is not in a suspense account").As("nothing-left")
 	if d.transfer.Payment == nil || len(d.transfer.Payment.Legs) == 0 {
 		return d, notThere
 	}
@@ -109,7 +109,8 @@ func (k *Kinds) toAssign(ctx context.Context, r Assignment, leg string) (d drawn
 	}
 	d.amount, err = money.Parse(r.Amount, string(d.leg.Amount.Currency))
 	if err != nil || !d.amount.IsPositive() || d.amount.Minor > d.leg.Amount.Minor {
-		return d, action.Invalid("amount must be a positive decimal of at most %s", d.leg.Amount)
+		return d, action.Invalid("amount must be a positive decimal of at most %s", d.leg.Amount).
+			With(contract.Fact{Code: "amount-invalid", Limit: payment.Wire(d.leg.Amount)})
 	}
 	return d, nil
 }

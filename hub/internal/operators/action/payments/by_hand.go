@@ -21,7 +21,8 @@ func (k *Kinds) describeByHand(ctx context.Context, l *payment.Leg, amount money
 		return side{}, err
 	}
 	if !takesNoDebit {
-		return side{}, action.Conflict("leave byHand out", "only a loan or an account of a credit-only system is debited by hand")
+		return side{}, action.Conflict("leave byHand out", "only a loan or an account of a credit-only system is debited by hand").
+			As("by-hand-misused")
 	}
 	party := contract.EffectParty{Role: string(payment.RoleByHand), Tenant: l.Tenant, Account: l.Account}
 	return side{party: party, words: "the account " + l.Account}, nil

@@ -20,13 +20,15 @@ func planLegs(p *payment.Payment, d Decision) (contract.ActionDetails, error) {
 	if o == nil {
 		return contract.ActionDetails{Decision: d.Decision}, err
 	}
-	return contract.ActionDetails{Decision: d.Decision, Operation: OperationName(p, o), Reference: d.Reference, Pending: !o.Overdue}, nil
+	details := contract.ActionDetails{Decision: d.Decision, Operation: OperationName(p, o), Reference: d.Reference}
+	details.Pending = !o.Overdue
+	return details, nil
 }
 
 // decidedOperation checks a decision, and returns its operation. A retry has none.
 func decidedOperation(p *payment.Payment, decision contract.Decision, name contract.Operation) (*payment.Operation, error) {
 	if state := p.Status().State; state.Final() {
-		return nil, action.Conflict("only a payment that is not final needs a decision", "the payment is %s", state)
+		return nil, action.Conflict("only a payment that is not final needs a decision", "the payment is %s", state).As("not-in-doubt")
 	}
 	if decision == contract.DecideRetry {
 		return nil, nil
@@ -36,7 +38,7 @@ func decidedOperation(p *payment.Payment, decision contract.Decision, name contr
 	case o == nil:
 		return nil, nothingToDecide(p, name)
 	case o == p.Contradiction() && decision != contract.DecideDone:
-		return nil, action.Conflict("decide done", "the payment cannot be undone: %s", o.Reason)
+		return nil, action.Conflict("decide done", "the payment cannot be undone: %s", o.Reason).As("only-done")
 	case decision == contract.DecideResend && !payment.MayResend(o):
 		return nil, errNoResend
 	}
@@ -101,6 +103,9 @@ func (k *Kinds) effectOnOperation(a contract.OperatorAction, p *payment.Payment,
 	e.Attempts = []string{o.Reference}
 	payee := p.Leg(payment.PayeeLeg)
 	e.Move(action.PartyOf(p.Leg(payment.PayerLeg)), action.PartyOf(payee), cmp.Or(p.Leg(o.Leg), payee).Amount)
+	if o.Leg == payment.PayeeLeg {
+		addPayersFees(&e, p)
+	}
 	canQuery := k.Places.Find(p.PlaceOf(o)) != nil && !k.isCreditOnly(p.PlaceOf(o))
 	switch {
 	case o.Resendable && canQuery && a.Decision == contract.DecideResend:
@@ -130,6 +135,15 @@ func (k *Kinds) effectOnOperation(a contract.OperatorAction, p *payment.Payment,
 	return e
 }
 
+// addPayersFees adds the fees that stand or fall with the payee's credit.
+func addPayersFees(e *action.Effect, p *payment.Payment) {
+	for _, l := range p.Legs {
+		if l.Bearer == payment.PayerBears {
+			e.Charge(action.PartyOf(p.Leg(payment.PayerLeg)), contract.EffectParty{Role: string(payment.RoleFee), Tenant: l.Tenant}, l.Amount)
+		}
+	}
+}
+
 func (k *Kinds) isCreditOnly(at payment.Place) bool {
 	place := k.Places.Find(at)
 	return place != nil && place.CreditOnly
@@ -155,7 +169,8 @@ var effectsWithoutQuery = map[contract.Decision]string{
 
 func nothingToDecide(p *payment.Payment, named contract.Operation) error {
 	if o := p.Undecided(); o != nil && !payment.Decidable(p, o) {
-		return action.Conflict("see payhub submission decide", "the payout is decided with its submission %s", o.Member.Submission)
+		return action.Conflict("see payhub submission decide", "the payout is decided with its submission %s", o.Member.Submission).
+			As("decided-with-submission")
 	}
 	if o := p.Undecided(); o != nil {
 		return action.Conflict("omit operation", "the operation in doubt is %s, not %s", OperationName(p, o), named)
@@ -172,7 +187,7 @@ func nothingToDecide(p *payment.Payment, named contract.Operation) error {
 	if status.Reason != "" {
 		what += ": " + status.Reason
 	}
-	return action.Conflict("wait, or fix the cause and decide retry", "%s", what)
+	return action.Conflict("wait, or fix the cause and decide retry", "%s", what).As("not-in-doubt")
 }
 
 // OperationName is the name from which [contract.Key] derives the reference of an operation, such as credit or fee:credit.
@@ -200,7 +215,7 @@ func (k *Kinds) decideLegs(
 	ctx context.Context, a contract.OperatorAction, view sdk.InstanceView, p *payment.Payment,
 ) (contract.ActionItem, error) {
 	name := payment.SignalDecision + a.ID
-	recorded := action.Succeeded("the decision %s is in the payment's journal", a.Decision)
+	recorded := action.Succeeded("the decision %s is in the payment's journal", a.Decision).Stating(contract.Fact{Code: "decision-recorded"})
 	if slices.ContainsFunc(view.Journal, func(e sdk.JournalEntry) bool { return e.Name == name }) { // an earlier delivery appended it
 		return recorded, nil
 	}
@@ -208,12 +223,12 @@ func (k *Kinds) decideLegs(
 		Decision: &payment.Decision{Decision: a.Decision, Reference: a.Reference, Reason: a.Reason, By: a.By},
 	}
 	if state := p.Status().State; state.Final() {
-		return action.Failed("the payment is %s by now", state), nil
+		return action.Failed("the payment is %s by now", state).Stating(contract.Fact{Code: "not-in-doubt"}), nil
 	}
 	if a.Decision != contract.DecideRetry {
 		o := undecided(p, a.Operation)
 		if o == nil {
-			return action.Failed("the outcome of the operation is no longer in doubt"), nil
+			return action.Failed("the outcome of the operation is no longer in doubt").Stating(contract.Fact{Code: "not-in-doubt"}), nil
 		}
 		if !o.Overdue && !a.Pending {
 			return action.Failed("the operation is no longer in doubt: its provider has accepted it since the request"), nil

@@ -60,7 +60,7 @@ func (k *Kinds) revisionEffect(a contract.OperatorAction, p *payment.Payment) (a
 
 func (k *Kinds) revise(ctx context.Context, a contract.OperatorAction, view sdk.InstanceView) (contract.ActionItem, error) {
 	name := payment.SignalDecision + a.ID
-	recorded := action.Succeeded("the decision %s is in the payment's journal", a.Decision)
+	recorded := action.Succeeded("the decision %s is in the payment's journal", a.Decision).Stating(contract.Fact{Code: "decision-recorded"})
 	if slices.ContainsFunc(view.Journal, func(e sdk.JournalEntry) bool { return e.Name == name }) { // An earlier delivery appended it.
 		return recorded, places.EndOverturnedFlow(ctx, k.Engine, journal.WithLegs, view.Key)
 	}

@@ -18,7 +18,7 @@ import (
 func parseAmount(wire contract.Amount) (money.Amount, error) {
 	amount, err := money.Parse(wire.Value, wire.Currency)
 	if err != nil {
-		return amount, action.Invalid("amount: %v", err)
+		return amount, action.Invalid("amount: %v", err).As("amount-invalid")
 	}
 	return amount, nil
 }
@@ -77,7 +77,23 @@ func (f funds) plan(r lineage.Request) (payment.Refund, error) {
 			hint = "a refund keeps its money until its place confirms the rejection: wait, or refund with --despite " + d.TransactionID
 		}
 	}
-	return planned, action.Conflict(hint, "%s", rejection.Reason)
+	return planned, action.Conflict(hint, "%s", rejection.Reason).With(f.misfit(r, rejection))
+}
+
+// misfit says why a draw was rejected, and what would fit.
+func (f funds) misfit(r lineage.Request, rejection *payment.Rejection) contract.Fact {
+	withoutFees := r
+	withoutFees.Fees = false
+	if _, other := f.Plan(withoutFees, f.policy); r.Fees && other == nil {
+		return contract.Fact{Code: "fees-not-returnable"}
+	}
+	if rejection.Code != contract.CodeLimitExceeded || r.Kind == lineage.Supplement {
+		return contract.Fact{Code: "cannot-move", Rejection: rejection.Code}
+	}
+	if most := f.Most(r, f.policy); most.IsPositive() {
+		return contract.Fact{Code: "amount-too-large", Amount: payment.Wire(r.Amount), Limit: payment.Wire(most)}
+	}
+	return contract.Fact{Code: "nothing-left"}
 }
 
 // refundID returns the id under which a refund was requested, given that or the id of its transfer. Any other is returned as it is.

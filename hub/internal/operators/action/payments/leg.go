@@ -79,7 +79,7 @@ func (k *Kinds) checkHasLegs(t ops.Transfer) error {
 		return errNoTenants
 	}
 	if t.Payment == nil || t.Payment.Inferred != nil {
-		return action.Conflict("refund it, or make a new payment", "the payment has run a flow without legs")
+		return action.Conflict("refund it, or make a new payment", "the payment has run a flow without legs").As("old-flow")
 	}
 	return nil
 }
@@ -111,12 +111,13 @@ func (k *Kinds) findDrawn(ctx context.Context, r LegOrder, defaultLeg func(*line
 	if r.Amount == "" {
 		if d.amount = d.Leg(d.leg.ID).Free; !d.amount.IsPositive() {
 			takers := strings.Join(d.Takers(d.leg.ID), ", ")
-			err = action.Conflict(hintWhereabouts, "nothing is left of the leg %s, because later payments have taken it (%s)", d.leg.ID, takers)
+			err = action.Conflict(hintWhereabouts, "nothing is left of the leg %s, because later payments have taken it (%s)", d.leg.ID, takers).
+				As("nothing-left")
 		}
 		return d, err
 	}
 	if d.amount, err = money.Parse(r.Amount, string(d.leg.Amount.Currency)); err != nil || !d.amount.IsPositive() {
-		return d, action.Invalid("amount must be a positive decimal in %s", d.leg.Amount.Currency)
+		return d, action.Invalid("amount must be a positive decimal in %s", d.leg.Amount.Currency).As("amount-invalid")
 	}
 	return d, nil
 }
@@ -177,7 +178,7 @@ func (k *Kinds) accountLeg(tenantID string, role payment.Role, account string) p
 func checkAccount(account string) error {
 	_, inJournal := payment.LocalAccount(payment.JournalSystem, account)
 	if strings.TrimSpace(account) == "" || !action.Printable(account, 128) || inJournal {
-		return action.Invalid("account must be the id of an account, in at most 128 bytes")
+		return action.Invalid("account must be the id of an account, in at most 128 bytes").As("account-invalid")
 	}
 	return nil
 }
@@ -245,14 +246,20 @@ func (k *Kinds) drawEffect(ctx context.Context, a contract.OperatorAction) (acti
 	if err := k.addRisks(ctx, &e, d, from, to); err != nil {
 		return e, err
 	}
-	if debit.lacksFunds && a.Kind == contract.ActionCorrect && from.IsCustomers() {
+	if debit.lacksFunds() && a.Kind == contract.ActionCorrect && from.IsCustomers() {
 		debit.obstacle += " (with owed, it gets a receivable instead)"
 	}
-	e.Obstacle = strings.Trim(debit.obstacle+"; "+credit.obstacle, "; ")
-	if e.Obstacle != "" {
+	addSides(&e, debit, credit)
+	return e, nil
+}
+
+// addSides adds the balances of a draw's accounts to its effect, or their rejections.
+func addSides(e *action.Effect, debit, credit side) {
+	debit.addTo(e)
+	credit.addTo(e)
+	if e.Obstacle = strings.Trim(debit.obstacle+"; "+credit.obstacle, "; "); e.Obstacle != "" {
 		e.Warn(contract.EffectWarning{Code: "account-rejects"}, "; that will fail: %s", e.Obstacle)
 	}
-	return e, nil
 }
 
 // sides returns the account that a draw debits, and the one that it credits.
@@ -346,7 +353,18 @@ func awaitPayment(ctx context.Context, start func(context.Context) (string, cont
 	case err != nil: // The money may be reserved, so the action must continue.
 		return contract.ActionItem{}, action.Retry(err)
 	case now.State == contract.Aborted:
-		return action.Failed("the money stays where it is: %s", now.Reason), nil
+		return action.Failed("the money stays where it is: %s", now.Reason).Stating(outcomeOf(id, now)), nil
 	}
-	return action.Succeeded("the payment %s is %s", id, now.State), nil // Viewers read this, so it names no account.
+	return action.Succeeded("the payment %s is %s", id, now.State).Stating(outcomeOf(id, now)), nil // Viewers read this: it names no account.
+}
+
+// outcomeOf returns the result of an action that has started a payment.
+func outcomeOf(id string, now contract.Status) contract.Fact {
+	switch now.State {
+	case contract.Committed:
+		return contract.Fact{Code: "money-moved", TransactionID: id, State: now.State}
+	case contract.Aborted:
+		return contract.Fact{Code: "money-stays", TransactionID: id, State: now.State, Rejection: now.Code}
+	}
+	return contract.Fact{Code: "money-under-way", TransactionID: id, State: now.State}
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/internal/orders/returns"
 	"github.com/payhub/payhub/internal/ops"
+	"github.com/payhub/payhub/internal/payment"
 )
 
 // Kinds declares the actions of this package.
@@ -40,7 +41,7 @@ var errNoTenants = action.Unsupported("configure hub.tenants", "this node serves
 // Refunds starts and reads refunds. Refund is idempotent for its key. [intake.Service] is one.
 type Refunds interface {
 	// Refund has the tenant that was paid give a payment back, and returns the refund's id. Without an amount it is all of the payment.
-	Refund(ctx context.Context, tenant, original, key string, amount *contract.Amount, reason string) (string, error)
+	Refund(ctx context.Context, tenant, key string, o intake.RefundOrder) (string, error)
 	// RefundOf finds the last refund of a payment, or returns [sdk.ErrNotFound].
 	RefundOf(ctx context.Context, tenant, original string) (string, contract.Status, error)
 	RefundStatus(ctx context.Context, tenant, id string) (contract.Status, error)
@@ -54,6 +55,19 @@ func (k *Kinds) All() []action.Declaration {
 		k.Decide(), k.Refund(), k.Assign(), k.Return(), k.ApproveBatch(), k.ApproveNewRows(),
 		k.Correct(), k.RecoverReceivable(), k.WriteOff(),
 	}
+}
+
+// checkFormat rejects a field of a request that a node of the last release would ignore, as long as such a node may run the action.
+func (k *Kinds) checkFormat(ctx context.Context, field string) error {
+	if k.Client == nil {
+		return errNoTenants
+	}
+	isRaised, err := k.Client.WritesFormat(ctx, payment.CurrentFormat)
+	if err != nil || isRaised {
+		return err
+	}
+	return action.Conflict("finish the upgrade with payhub cluster raise-format", "%s needs the data format %d", field, payment.CurrentFormat).
+		As("upgrade-unfinished")
 }
 
 // paymentTimeout is how long an action waits for the end of a payment that it has started.

@@ -23,6 +23,8 @@ type RefundOrder struct {
 	Payment string `json:"-"`
 	// Amount is nil for all of the payment.
 	Amount *contract.Amount `json:"amount"`
+	// ReturnFees also returns the payment's fees, in full. One refund of a payment can do so.
+	ReturnFees bool `json:"returnFees"`
 	// Tenant is the institution that was paid, for a payment that is named by its scheme's id. The refund's flow then makes all checks.
 	Tenant string `json:"tenantId"`
 	// Despite is an earlier refund whose rejection its place has not confirmed.
@@ -39,6 +41,7 @@ func (k *Kinds) Refund() action.Kind[RefundOrder] {
 		},
 		Plan:   k.planRefund,
 		Effect: k.refundEffect,
+		Price:  k.priceRefund,
 		Run:    k.refund,
 	}
 }
@@ -46,6 +49,11 @@ func (k *Kinds) Refund() action.Kind[RefundOrder] {
 func (k *Kinds) planRefund(ctx context.Context, _ action.Caller, r RefundOrder) (action.Plan, error) {
 	if r.Tenant != "" && r.Despite+r.Holder != "" {
 		return action.Plan{}, action.Invalid("with despite or holder, name the payment by its own id, without tenantId")
+	}
+	if r.ReturnFees {
+		if err := k.checkFormat(ctx, "returnFees"); err != nil {
+			return action.Plan{}, err
+		}
 	}
 	target := contract.ActionTarget{TransactionID: r.Payment, Tenant: r.Tenant}
 	if r.Tenant == "" {
@@ -66,10 +74,9 @@ func (k *Kinds) planRefund(ctx context.Context, _ action.Caller, r RefundOrder) 
 		target = contract.ActionTarget{TransactionID: t.TransactionID, Tenant: t.PayeeTenant, Instance: t.InstanceKey, Despite: r.Despite}
 	}
 	equal, err := k.equalRefund(ctx, target, r.Amount)
-	return action.Plan{
-		Reason: cmp.Or(r.Reason, r.Comment), Targets: []contract.ActionTarget{target}, Details: contract.ActionDetails{Amount: r.Amount},
-		Approval: r.Despite != "" || equal != "",
-	}, err
+	plan := action.Plan{Reason: cmp.Or(r.Reason, r.Comment), Targets: []contract.ActionTarget{target}, Approval: r.Despite+equal != ""}
+	plan.Details.Amount, plan.Details.ReturnFees = r.Amount, r.ReturnFees
+	return plan, err
 }
 
 // equalRefund returns the id of an earlier refund that a partial one may repeat by mistake, or "". A command that runs twice has two
@@ -109,24 +116,22 @@ func (k *Kinds) describeRefund(ctx context.Context, a contract.OperatorAction) (
 	if err != nil {
 		return action.Effect{}, err
 	}
-	back := contract.Amount{Value: t.Amount, Currency: t.Currency}
-	from, to := contract.EffectParty{Tenant: t.PayeeTenant}, contract.EffectParty{Tenant: t.Details.Payer.FSP}
-	if p := t.Payment; p != nil {
-		back, from, to = payment.RefundableAmount(p, false), action.PartyOf(p.Leg(payment.PayeeLeg)), action.PartyOf(p.Leg(payment.PayerLeg))
-	}
-	back = *cmp.Or(a.Amount, &back)
-	amount, err := parseAmount(back)
+	wanted, err := wantedRefund(a, t)
 	if err != nil {
 		return action.Effect{}, err
 	}
+	from, to := contract.EffectParty{Tenant: t.PayeeTenant}, contract.EffectParty{Tenant: t.Details.Payer.FSP}
+	if p := t.Payment; p != nil {
+		from, to = action.PartyOf(p.Leg(payment.PayeeLeg)), action.PartyOf(p.Leg(payment.PayerLeg))
+	}
+	back := amountBack(a, t)
 	e := action.Describe("%s %s is refunded from %s to %s as a separate payment",
 		back.Value, back.Currency, t.PayeeTenant, t.Details.Payer.FSP)
-	wanted := lineage.Request{Kind: lineage.Refund, ID: target.Despite, Amount: amount, Holder: a.Reference, Leg: a.From}
 	if err := k.checkRefund(ctx, &e, t, wanted); err != nil {
 		return e, err
 	}
 	if len(e.Movements) == 0 {
-		e.Move(from, to, amount)
+		e.Move(from, to, wanted.Amount)
 	}
 	if target.Despite == "" {
 		return e, nil
@@ -135,6 +140,24 @@ func (k *Kinds) describeRefund(ctx context.Context, a contract.OperatorAction) (
 		", despite the refund %s: its place has confirmed no rejection, and may still pay it or have paid it. "+
 			"The payer would then get the money twice", target.Despite)
 	return e, k.checkWaiver(ctx, t, target.Despite)
+}
+
+func amountBack(a contract.OperatorAction, t ops.Transfer) contract.Amount {
+	switch {
+	case a.Amount != nil:
+		return *a.Amount
+	case t.Payment != nil:
+		return payment.RefundableAmount(t.Payment, a.ReturnFees)
+	}
+	return contract.Amount{Value: t.Amount, Currency: t.Currency}
+}
+
+// wantedRefund returns the draw that the refund's flow will reserve.
+func wantedRefund(a contract.OperatorAction, t ops.Transfer) (lineage.Request, error) {
+	amount, err := parseAmount(amountBack(a, t))
+	return lineage.Request{
+		Kind: lineage.Refund, ID: a.Targets[0].Despite, Amount: amount, Fees: a.ReturnFees, Holder: a.Reference, Leg: a.From,
+	}, err
 }
 
 // checkRefund checks a refund against what is left of its payment now, and adds its movements to the effect. If no amount could go
@@ -148,7 +171,7 @@ func (k *Kinds) checkRefund(ctx context.Context, e *action.Effect, t ops.Transfe
 		return err
 	}
 	if rejection := f.Unrefundable(f.policy); rejection != nil && payment.Refundable(f.Payment) == nil {
-		e.Obstacle = rejection.Reason
+		e.Obstacle, e.Failure = rejection.Reason, contract.Fact{Code: "cannot-move", Rejection: rejection.Code}
 		e.Warn(contract.EffectWarning{Code: "not-refundable"}, "; that will fail: %s", e.Obstacle)
 		return nil
 	}
@@ -186,7 +209,8 @@ func (k *Kinds) refundable(ctx context.Context, t ops.Transfer, amount *contract
 	case err != nil:
 		return err
 	case now.State != contract.Committed:
-		return action.Conflict("check the payment's status", "the payment is %s, and only a COMMITTED payment can be refunded", now.State)
+		return action.Conflict("check the payment's status", "the payment is %s, and only a COMMITTED payment can be refunded", now.State).
+			As("not-paid")
 	}
 	if amount != nil {
 		back, err := parseAmount(*amount)
@@ -196,7 +220,8 @@ func (k *Kinds) refundable(ctx context.Context, t ops.Transfer, amount *contract
 		paid, err := money.Parse(t.Amount, t.Currency)
 		if err != nil || paid.Currency != back.Currency || back.Minor > paid.Minor {
 			return action.Unprocessable("refund at most the amount paid, in the same currency",
-				"the payment is %s %s, and the refund is %s %s", t.Amount, t.Currency, amount.Value, amount.Currency)
+				"the payment is %s %s, and the refund is %s %s", t.Amount, t.Currency, amount.Value, amount.Currency).
+				With(contract.Fact{Code: "amount-too-large", Amount: *amount, Limit: contract.Amount{Value: t.Amount, Currency: t.Currency}})
 		}
 	}
 	if amount != nil || t.Payment != nil { // The lineage of a payment with legs has its remainder.
@@ -211,7 +236,8 @@ func (k *Kinds) refundable(ctx context.Context, t ops.Transfer, amount *contract
 	case state.State == contract.Aborted:
 		return nil
 	}
-	return action.Conflict("name the amount that is left", "the payment already has a refund: %s is %s", earlier, state.State)
+	return action.Conflict("name the amount that is left", "the payment already has a refund: %s is %s", earlier, state.State).
+		As("refunded-before")
 }
 
 // refund starts the refund, or finds it, and waits for its end.
@@ -242,6 +268,6 @@ func (k *Kinds) refund(
 	if now.State == contract.Aborted {
 		item = action.Failed("the refund %s is ABORTED: %s", id, now.Reason)
 	}
-	item.Refund = id
+	item.Refund, item.Fact = id, outcomeOf(id, now)
 	return item, err
 }

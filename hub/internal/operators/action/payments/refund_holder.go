@@ -56,6 +56,9 @@ func (k *Kinds) MostRefundable(ctx context.Context, t ops.Transfer) (money.Amoun
 
 // planFromHolder stores the holder as the action's Reference, and its leg as From. Without an amount it takes all that is possible.
 func (k *Kinds) planFromHolder(ctx context.Context, h holding, r RefundOrder) (action.Plan, error) {
+	if r.ReturnFees {
+		return action.Plan{}, action.Conflict("leave returnFees out", "a refund from a later holder returns no fees").As("fees-not-returnable")
+	}
 	wanted, root := h.refund(), h.root
 	wanted.ID = r.Despite
 	most := h.Most(wanted, h.policy)
@@ -72,7 +75,8 @@ func (k *Kinds) planFromHolder(ctx context.Context, h holding, r RefundOrder) (a
 // startRefund starts the refund of an action, or finds it, and returns its id.
 func (k *Kinds) startRefund(ctx context.Context, a contract.OperatorAction, t contract.ActionTarget) (string, error) {
 	if a.Reference == "" {
-		return k.Refunds.Refund(ctx, t.Tenant, t.TransactionID, a.ID, a.Amount, a.Reason)
+		order := intake.RefundOrder{Of: t.TransactionID, Amount: a.Amount, ReturnFees: a.ReturnFees, Reason: a.Reason}
+		return k.Refunds.Refund(ctx, t.Tenant, a.ID, order)
 	}
 	if !a.Approval || a.Amount == nil || k.Intake == nil {
 		return "", errors.New("a refund from a later holder needs an approval, an amount, and a node with tenants")

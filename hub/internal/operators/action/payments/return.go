@@ -58,7 +58,8 @@ func (k *Kinds) planReturn(ctx context.Context, _ action.Caller, r ReturnReport)
 	moved := supplemented.Leg(o.Leg).Amount
 	amount, err := money.Parse(cmp.Or(r.Amount, moved.Decimal()), string(moved.Currency))
 	if err != nil || !amount.IsPositive() || amount.Minor > moved.Minor {
-		return action.Plan{}, action.Invalid("amount must be what came back, and at most the %s that has moved", moved)
+		return action.Plan{}, action.Invalid("amount must be what came back, and at most the %s that has moved", moved).
+			With(contract.Fact{Code: "amount-invalid", Limit: payment.Wire(moved)})
 	}
 	plan := action.Plan{
 		Reason:  r.Reason,
@@ -308,7 +309,8 @@ func (k *Kinds) storeReport(ctx context.Context, target contract.ActionTarget, r
 func describeBooking(b payment.Booking) contract.ActionItem {
 	switch b.State {
 	case payment.ReturnOpen:
-		return action.Failed("no money has moved, and the return is in the exception queue: %s", b.Problem)
+		return action.Failed("no money has moved, and the return is in the exception queue: %s", b.Problem).
+			Stating(contract.Fact{Code: "return-open"})
 	case payment.ReturnBooked:
 		return action.Succeeded("the payment %s books the return", b.TransactionID)
 	case payment.ReturnMatched:

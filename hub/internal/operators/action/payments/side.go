@@ -1,6 +1,7 @@
 package payments
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/payhub/payhub/adapters/ams"
@@ -15,7 +16,17 @@ import (
 type side struct {
 	party           contract.EffectParty
 	words, obstacle string
-	lacksFunds      bool
+	// balance has no code unless the account would accept the posting, and rejection none unless it would reject it.
+	balance, rejection contract.Fact
+}
+
+func (s side) lacksFunds() bool { return s.rejection.Rejection == contract.CodeInsufficientFunds }
+
+// addTo adds the account's facts to an effect. The first rejection is its failure.
+func (s side) addTo(e *action.Effect) {
+	if e.Failure = cmp.Or(e.Failure, s.rejection); s.balance.Code != "" {
+		e.Note(s.balance)
+	}
 }
 
 var journalAccounts = map[payment.Role]string{
@@ -24,7 +35,8 @@ var journalAccounts = map[payment.Role]string{
 }
 
 func errSystemSilent() error {
-	return action.Unavailable("see payhub place list", "the account system does not respond, so its accounts cannot be shown")
+	return action.Unavailable("see payhub place list", "the account system does not respond, so its accounts cannot be shown").
+		As("system-silent")
 }
 
 // describeRepayment is [Kinds.describeSide] for a debit that reverses the posting of a repayment.
@@ -57,7 +69,17 @@ func (k *Kinds) describeSide(ctx context.Context, l *payment.Leg, direction ams.
 	account := ams.Account(l.Account)
 	outcome := system.Validate(ctx, ams.ValidateRequest{Account: account, Direction: direction, Amount: amount})
 	if rejection, rejected := outcome.Rejection(); rejected {
-		s.obstacle, s.lacksFunds = amscall.Reason(rejection), rejection.Code == ams.CodeInsufficientFunds
+		s.obstacle = amscall.Reason(rejection)
+		s.rejection = contract.Fact{Code: "account-rejects", Account: l.Account, Holder: l.Name, Rejection: contract.Code(rejection.Code)}
+		if !s.lacksFunds() {
+			return s, nil
+		}
+		s.rejection = contract.Fact{
+			Code: "lacks-funds", Account: l.Account, Holder: l.Name, Rejection: s.rejection.Rejection, Amount: payment.Wire(amount),
+		}
+		if balance, known := system.Balance(ctx, account).Value(); known {
+			s.rejection.Balance.Before = payment.Wire(balance.Available)
+		}
 		return s, nil
 	}
 	holder, valid := outcome.Value()
@@ -73,6 +95,8 @@ func (k *Kinds) describeSide(ctx context.Context, l *payment.Leg, direction ams.
 		}
 		if after, err := balance.Available.Add(amount); err == nil {
 			s.words += " (available: " + balance.Available.Decimal() + " before, " + after.Decimal() + " after)"
+			change := contract.FactBalance{Before: payment.Wire(balance.Available), After: payment.Wire(after)}
+			s.balance = contract.Fact{Code: "balance", Account: l.Account, Holder: holder.Name, Balance: change}
 		}
 	}
 	return s, nil

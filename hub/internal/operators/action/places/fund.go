@@ -39,11 +39,11 @@ func (k *Kinds) planFunding(ctx context.Context, caller action.Caller, r Funding
 	amount, err := money.Parse(r.Amount.Value, r.Amount.Currency)
 	switch {
 	case err != nil:
-		return plan, action.Invalid("amount: %v", err)
+		return plan, action.Invalid("amount: %v", err).As("amount-invalid")
 	case !amount.IsPositive():
-		return plan, action.Invalid("amount must be above zero")
+		return plan, action.Invalid("amount must be above zero").As("amount-invalid")
 	case r.Reference == "" || !action.Printable(r.Reference, 100):
-		return plan, action.Invalid("reference must identify the deposit in 1 to 100 bytes: each reference funds once")
+		return plan, action.Invalid("reference must identify the deposit in 1 to 100 bytes: each reference funds once").As("reference-invalid")
 	}
 	plan, err = k.planAccountChange(ctx, caller, r.AccountChange)
 	plan.Details = contract.ActionDetails{Amount: &r.Amount, Reference: r.Reference}

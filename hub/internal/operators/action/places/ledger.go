@@ -60,9 +60,9 @@ func (k *Kinds) onLedger(write ledgerWrite) action.RunFunc {
 		case !errors.As(err, &rejection):
 			return contract.ActionItem{}, action.Retry(err)
 		case rejection.Code == ams.CodeReferenceConflict && a.Kind == contract.ActionOpenAccount: // The ledger's reason names the holder.
-			return action.Failed("an account with this name and different details already exists"), nil
+			return action.Failed("an account with this name and different details already exists").Stating(contract.Fact{Code: "alias-taken"}), nil
 		}
-		return action.Failed("%s", rejection), nil
+		return action.Failed("%s", rejection).Stating(contract.Fact{Code: "ledger-rejects", Rejection: contract.Code(rejection.Code)}), nil
 	}
 }
 

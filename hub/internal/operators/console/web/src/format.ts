@@ -6,7 +6,7 @@ import { language, named, t } from './texts/index.svelte';
 export const idOf = (x: Transfer) => (x.tenantId ? x.transactionId : x.processInstanceKey);
 
 /** The decimals of a currency by ISO 4217, which a browser's own table does not always follow. */
-function decimals(currency: string): number {
+export function decimals(currency: string): number {
   if (/^(BIF|CLP|DJF|GNF|ISK|JPY|KMF|KRW|PYG|RWF|UGX|VND|VUV|XAF|XOF|XPF)$/.test(currency)) return 0;
   return /^(BHD|IQD|JOD|KWD|LYD|OMR|TND)$/.test(currency) ? 3 : 2;
 }
@@ -34,6 +34,8 @@ function millionths(text: string): bigint {
   const [, whole = '0', fraction = ''] = /^(\d+)(?:\.(\d*))?$/.exec(text) ?? [];
   return BigInt(whole + fraction.padEnd(6, '0').slice(0, 6));
 }
+
+export const isEqual = (a: string, b: string): boolean => millionths(a) === millionths(b);
 
 /** The largest of some decimal texts, and at least 0. */
 export const largest = (texts: string[]): string => texts.reduce((a, b) => (millionths(b) > millionths(a) ? b : a), '0');
@@ -108,9 +110,12 @@ export function quoted(text: string): string {
   return /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
 }
 
-/** An element's id as words, where its model gives no name. */
+/** The name of a flow or of one of its elements. Those of the built-in flows are translated. */
+export const stepName = (name: string): string => named('step', name);
+
+/** The id of a flow or an element as words, where its model gives no name. */
 export function words(id: string): string {
-  return id.replace(/[_-]+/g, ' ').replace(/^./, first => first.toUpperCase());
+  return named('step', id, stepName(id.replace(/[_-]+/g, ' ').replace(/^./, first => first.toUpperCase())));
 }
 
 /** A party as the API writes it (MSISDN:27710101999), without its kind. */

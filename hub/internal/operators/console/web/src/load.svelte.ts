@@ -3,6 +3,8 @@ import { untrack } from 'svelte';
 import { type Change, listen } from './api/live.svelte';
 import { type Problem, problemOf } from './api/problem';
 
+const lostRetryMs = 5000;
+
 export interface Loaded<T> {
   readonly data: T | undefined;
   readonly problem: Problem | undefined;
@@ -36,6 +38,7 @@ export function load<T>(
   const ended = () => {
     busy = false;
     if (outdated) refresh();
+    else if (problem?.kind === 'lost') soon = setTimeout(again, lostRetryMs);
   };
   $effect(() => {
     void turn;

@@ -5,7 +5,6 @@ import type { Loaded } from './load.svelte';
 import type { Key } from './texts/index.svelte';
 import Actions from './screens/Actions.svelte';
 import Overview from './screens/Overview.svelte';
-import Payment from './screens/Payment.svelte';
 import Payments from './screens/Payments.svelte';
 import Search from './screens/Search.svelte';
 
@@ -52,7 +51,7 @@ export const pages: Page[] = [
   { path: '/workers', title: 'workers', menu: 'platform', loads: later('Workers') },
   { path: '/cluster', title: 'cluster', menu: 'platform', loads: later('Cluster'), needs: 'GET /api/v1/cluster' },
   { path: '/rails', title: 'places', loads: later('Places') }, // for bookmarks
-  { path: '/payments/:id', title: 'payment', shows: Payment },
+  { path: '/payments/:id', title: 'payment', loads: () => import('./screens/Payment.svelte') },
   { path: '/batches/:id', title: 'payment.batch', loads: later('Batch') },
   { path: '/tasks/:id', title: 'task', loads: later('Task') },
   { path: '/reconciliations/:id', title: 'reconciliations', loads: later('Reconciliation') },

@@ -1,6 +1,6 @@
 // The words of a timeline's entry in the user's language. What the catalogue lacks is shown in payhub's own English.
 import type { Schemas } from './api/types';
-import { timestamp } from './format';
+import { stepName, timestamp } from './format';
 import { firstComplete, named } from './texts/index.svelte';
 
 export type Entry = Schemas['Timeline']['timeline'][number];
@@ -8,9 +8,13 @@ export type Entry = Schemas['Timeline']['timeline'][number];
 /** The values that have a text of their own, with the prefix of its key. */
 const valueNames: Record<string, string> = { operation: 'operation', action: 'action.kind', decision: 'decision', kind: 'kind', state: 'payment' };
 
+function shown(name: string, value: string): string {
+  if (name === 'date') return timestamp(Date.parse(value));
+  return name === 'step' || name === 'timer' ? stepName(value) : named(valueNames[name], value);
+}
+
 function worded(key: string | undefined, values: Record<string, string> = {}): string {
-  const shown = Object.entries(values).map(([name, value]) => [name, name === 'date' ? timestamp(Date.parse(value)) : named(valueNames[name], value)]);
-  return firstComplete([key ?? ''], Object.fromEntries(shown));
+  return firstComplete([key ?? ''], Object.fromEntries(Object.entries(values).map(([name, value]) => [name, shown(name, value)])));
 }
 
 export const textOf = (e: Entry): string => worded(e.wording?.text, e.wording?.values) || e.text;

@@ -1,6 +1,7 @@
 <script lang="ts">
   // Asks what is needed, says what would happen, shows the command that does the same, and then does it.
   import { untrack } from 'svelte';
+  import { readAmount } from '../amounts';
   import { post } from '../api/call';
   import { operator } from '../api/operator.svelte';
   import { type Problem, problemOf } from '../api/problem';
@@ -8,78 +9,85 @@
   import { session } from '../api/session.svelte';
   import type { Action, Preview } from '../api/types';
   import { copy } from '../copy';
-  import { quoted } from '../format';
+  import { amount, quoted } from '../format';
   import Badge from '../parts/Badge.svelte';
   import Dialog from '../parts/Dialog.svelte';
   import Explanation from '../parts/Explanation.svelte';
+  import Outcome from '../parts/Outcome.svelte';
   import Trouble from '../parts/Trouble.svelte';
   import { to } from '../route.svelte';
   import { t, worded } from '../texts/index.svelte';
   import ItemText from '../work/ItemText.svelte';
-  import type { Act } from './acts';
+  import type { Act, Field } from './acts';
   import { explain } from './explain';
   import { once } from './once';
 
   let { act, done, close }: { act: Act; done: () => void; close: () => void } = $props();
 
   const id = once(); // sending it again acts once
-  let values = $state(untrack(() => Object.fromEntries(act.fields.map(f => [f.name, f.initial ?? '']))));
+  const initialOf = (f: Field) => (f.kind === 'amount' && f.initial ? amount(f.initial, f.currency) : f.initial ?? '');
+  let values = $state(untrack(() => Object.fromEntries(act.fields.map(f => [f.name, initialOf(f)]))));
   let reason = $state('');
-  let preview = $state.raw<Preview>();
-  let previewed = $state.raw<object>(); // the body that preview is for
-  let previewProblem = $state.raw<Problem>();
+  /** The response of the last dry run, with the body that it is for. */
+  let checked = $state.raw<{ body: object; preview?: Preview; problem?: Problem }>();
   let problem = $state.raw<Problem>(); // of the request itself, or of a file
   let result = $state.raw<Action>();
   let busy = $state(false);
   let copied = $state(false);
+  let round = $state(0);
 
+  const fields = $derived(act.fields.filter(f => f.when?.(values) ?? true));
+  const amounts = $derived(Object.fromEntries(fields.filter(f => f.kind === 'amount').map(f => [f.name, readAmount(values[f.name], f.currency)])));
+  /** The values as the API takes them. */
+  const read = $derived({ ...values, ...Object.fromEntries(Object.entries(amounts).map(([name, a]) => [name, a.value ?? ''])) });
   /** The body, or nothing while a text is not what it has to be. */
   const body = $derived.by(() => {
-    try { return act.body(values); } catch { return undefined; }
+    try { return act.body(read); } catch { return undefined; }
   });
-  const fields = $derived(act.fields.filter(f => f.when?.(values) ?? true));
-  const complete = $derived(body !== undefined && fields.every(f => !f.needed || values[f.name].trim()));
-  const explanation = $derived(act.explanation ?? (preview && (previewed === body || !act.needsPreview) ? explain(preview) : undefined));
-  const ready = $derived(complete && (!act.needsPreview || explanation?.blocks === false));
+  const complete = $derived(body !== undefined && fields.every(f => !amounts[f.name]?.problem && (!f.needed || values[f.name].trim())));
+  const hasPreview = $derived(!act.effect && !act.send);
+  // A preview of other values is never shown, and so never confirmed.
+  const current = $derived(complete && checked?.body === body ? checked : undefined);
+  const preview = $derived(current?.preview);
+  const explanation = $derived(act.explanation ?? (preview && explain(preview)));
+  const ready = $derived(complete && (!hasPreview || explanation?.blocks === false));
   const why = $derived(act.send ? [] : ['--reason', reason || '…', ...(operator.name && !session.user ? ['--by', operator.name] : [])]);
-  const command = $derived(['payhub', ...act.command(values), ...why]
+  const command = $derived(['payhub', ...act.command(read), ...why]
     .map((w, i) => (i === 0 ? w : quoted(w))).join(' '));
 
-  const shownProblem = $derived(problem ?? previewProblem);
   $effect(() => { if (body) problem = undefined; }); // it was about the earlier values
 
-  async function loadPreview(asked: object | undefined): Promise<void> {
-    try {
-      const found = await post<Preview>(act.path, { ...asked, reason: 'preview' }, { dryRun: true });
-      if (asked === body) { preview = found; previewed = asked; previewProblem = undefined; }
-    } catch (e) {
-      if (asked === body) { preview = undefined; previewProblem = problemOf(e); }
-    }
-  }
-
-  // A preview that overlaps the action itself would report that the action is no longer possible.
-  let previewing: Promise<unknown> = Promise.resolve();
   $effect(() => {
-    if (act.effect || act.send || !complete || busy || result) return;
-    const asked = body;
-    const soon = setTimeout(() => { previewing = Promise.all([previewing, loadPreview(asked)]); }, preview || previewProblem ? 350 : 0);
-    return () => clearTimeout(soon);
+    void round;
+    if (!hasPreview || !complete) return;
+    const asked = body!;
+    let isWanted = true;
+    const soon = setTimeout(async () => {
+      const found = await post<Preview>(act.path, { ...asked, reason: 'preview' }, { dryRun: true })
+        .then(got => ({ preview: got }), thrown => ({ problem: problemOf(thrown) }));
+      if (isWanted) checked = { body: asked, ...found };
+    }, untrack(() => checked) ? 350 : 0);
+    return () => { isWanted = false; clearTimeout(soon); };
   });
+
+  function previewAgain() {
+    checked = undefined;
+    round++;
+  }
 
   async function submit(e: SubmitEvent) {
     e.preventDefault();
     if (busy || !ready || !(act.send || reason.trim())) return;
     busy = true;
     problem = undefined;
-    const confirmed = body;
     try {
-      await previewing;
-      if (act.send) await act.send(confirmed!);
-      else result = await post<Action>(act.path, { ...confirmed, reason }, {}, { 'X-CorrelationID': id });
+      if (act.send) await act.send(body!);
+      else result = await post<Action>(act.path, { ...body, reason }, { preview: preview?.previewId }, { 'X-CorrelationID': id });
       done();
       if (act.send) close();
     } catch (thrown) {
       problem = problemOf(thrown);
+      if (problem.fact?.code === 'preview-changed') previewAgain();
     }
     busy = false;
   }
@@ -104,7 +112,7 @@
     <div class="stack" role="status">
       <p><Badge kind="action" value={result.state} /></p>
       {#if result.state === 'WAITING'}<p>{t('act.waits')}</p>{:else if result.state === 'RUNNING'}<p>{t('act.runs')}</p>{/if}
-      {#if items.length}<ul>{#each items as item, i (i)}<li class="wrap" class:bad={!item.done}>{item.detail}{#if item.refundId}{' '}<a href={to('/payments/' + encodeURIComponent(item.refundId))} onclick={close}>{t('act.refund.show')}</a>{/if}</li>{/each}</ul>{/if}
+      {#if items.length}<ul>{#each items as item, i (i)}<li><Outcome of={item} />{#if item.refundId}{' '}<a href={to('/payments/' + encodeURIComponent(item.refundId))} onclick={close}>{t('act.refund.show')}</a>{/if}</li>{/each}</ul>{/if}
       <div class="row buttons">
         <a class="button" href={to('/actions/' + encodeURIComponent(result.action.id))} onclick={close}>{t('act.record')}</a>
         <!-- svelte-ignore a11y_autofocus -->
@@ -122,26 +130,28 @@
           <label class="choice"><input type="checkbox" bind:checked={() => values[f.name] === 'yes', on => { values[f.name] = on ? 'yes' : ''; }} /> {worded(f.label)}</label>
         {:else}
           <label><span>{worded(f.label)}</span>
-            {#if f.kind === 'json'}<textarea class="mono" rows="3" spellcheck="false" bind:value={values[f.name]}></textarea>{:else}<input type="text" inputmode={f.kind === 'number' ? 'numeric' : undefined} autocomplete="off" spellcheck="false" bind:value={values[f.name]} />{/if}
+            {#if f.kind === 'json'}<textarea class="mono" rows="3" spellcheck="false" bind:value={values[f.name]}></textarea>{:else}<input type="text" inputmode={f.kind === 'number' ? 'numeric' : f.kind === 'amount' ? 'decimal' : undefined} aria-invalid={!!amounts[f.name]?.problem} autocomplete="off" spellcheck="false" bind:value={values[f.name]} />{/if}
             {#if f.hint}<span class="soft small">{t(f.hint)}</span>{/if}
           </label>
+          {#if amounts[f.name]?.problem}<p class="bad wrap" role="alert">{amounts[f.name].problem}</p>{/if}
         {/if}
       {/each}
       {#if body === undefined}<p class="bad" role="alert">{t('act.json')}</p>{/if}
       <div class="effect" aria-live="polite">
-        {#if explanation}<Explanation of={explanation} />{/if}
+        {#if explanation}<Explanation of={explanation} further={act.risks} />{/if}
         {#if act.effect}<p>{worded(act.effect)}</p>
         {:else if explanation && preview}
           {#if preview.touches > 1}<p>{t('act.touches', { n: preview.touches })}</p>{/if}
           {#if preview.approval && !explanation.blocks}<p class="wait">{t('act.approval')}</p>{/if}
         {:else if !complete}<p class="soft">{t('act.check')}</p>
-        {:else if !shownProblem}<p class="soft pulse">{t('act.preview')}</p>{/if}
+        {:else if !current}<p class="soft pulse">{t('act.preview')}</p>{/if}
       </div>
       {#if !act.send}
         <!-- svelte-ignore a11y_autofocus -->
         <label><span>{t(act.reason ?? 'act.reason')}</span><input type="text" name="reason" maxlength="512" autocomplete="off" autofocus required bind:value={reason} /></label>
       {/if}
-      {#if shownProblem}<Trouble problem={shownProblem} />{/if}
+      {#if problem}<Trouble {problem} ifLost={act.send ? 'problem.lost.check' : 'problem.lost.repeat'} />{/if}
+      {#if current?.problem}<Trouble problem={current.problem} again={previewAgain} />{/if}
       <div class="row buttons">
         <button type="button" onclick={close}>{t(act.dismiss ?? 'cancel')}</button>
         <button type="submit" class={act.danger ? 'danger' : 'main'} disabled={busy || !ready}>{busy ? t('act.busy') : worded(act.button)}</button>

@@ -5,19 +5,20 @@ import { me } from '../api/operator.svelte';
 import type { Action, Inbound, Incident, PaymentRecord, Suspense, Transfer, Variable } from '../api/types';
 import type { Token } from '../flow/path';
 import { written } from '../api/json';
-import { amount, idOf, nameOf } from '../format';
-import { type Key, t, type Wording } from '../texts/index.svelte';
+import { amount, idOf, isEqual, nameOf, words } from '../format';
+import { type Key, language, t, type Wording } from '../texts/index.svelte';
 import type { Described } from '../work/item';
-import { explanationOf, titleOf } from './effect';
-import type { Explanation } from './explain';
+import { titleOf } from './effect';
+import { explain, type Explanation } from './explain';
 
 /** A question that an act asks beside the reason. */
 export interface Field {
   name: string;
   label: Wording;
-  /** A check is 'yes' or empty. A file is in base64, and also sets the value called name. */
-  kind: 'text' | 'number' | 'json' | 'choice' | 'check' | 'file';
+  /** A check is 'yes' or empty. An amount is typed in the user's language, and is a decimal text for the act. A file is in base64, and also sets the value called name. */
+  kind: 'text' | 'amount' | 'number' | 'json' | 'choice' | 'check' | 'file';
   options?: { value: string; label: string }[];
+  currency?: string;
   initial?: string;
   hint?: Key;
   needed?: boolean;
@@ -46,8 +47,8 @@ export interface Act {
   body(v: Values): object;
   /** The words of the same command, without the reason. */
   command(v: Values): string[];
-  /** The act cannot be confirmed before its preview is shown for the values as they are. */
-  needsPreview?: boolean;
+  /** What the user must know beside the preview. */
+  risks?: string[];
   /** What the action does that the act approves. */
   explanation?: Explanation;
   /** It replaces the access rule of the path. */
@@ -97,22 +98,27 @@ export const decide = (x: Transfer, operation = pendingOperation(x)): Act => ({
 
 export const refund = (x: Transfer, record: PaymentRecord): Act => ({
   title: 'act.refund.title', subject: money(x), button: 'act.refund', path: `/api/v1/transfers/${enc(idOf(x))}/refund`,
-  fields: [{ name: 'amount', label: 'act.refund.amount', kind: 'text', initial: record.refundable, hint: 'act.refund.hint', needed: true }],
-  body: v => (v.amount === x.amount ? {} : { amount: { amount: v.amount, currency: x.currency } }),
-  command: v => ['payment', 'refund', idOf(x), ...(v.amount === x.amount ? [] : options({ amount: v.amount, currency: x.currency }))],
+  fields: [
+    { name: 'amount', label: 'act.refund.amount', kind: 'amount', currency: x.currency, initial: record.refundable, hint: 'act.refund.hint', needed: true },
+    { name: 'returnFees', label: 'act.refund.fees', kind: 'check', when: () => !!x.details?.legs?.some(l => l.role === 'fee') },
+  ],
+  body: v => ({ ...(!isEqual(v.amount, x.amount) && { amount: { amount: v.amount, currency: x.currency } }), ...(v.returnFees && { returnFees: true }) }),
+  command: v => [
+    'payment', 'refund', idOf(x), ...(isEqual(v.amount, x.amount) ? [] : options({ amount: v.amount, currency: x.currency })),
+    ...(v.returnFees ? ['--return-fees'] : []),
+  ],
 });
 
 /** Assigns what a payment still has in suspense, or a part of it. */
 export function assign(x: Transfer, held: Suspense): Act {
-  const part = (typed: string): string | undefined => (typed.trim() === held.remaining.amount ? undefined : typed.trim());
+  const part = (typed: string): string | undefined => (isEqual(typed, held.remaining.amount) ? undefined : typed);
   return {
     title: 'suspense.assign.title', subject: money(x), button: 'suspense.assign', path: `/api/v1/transfers/${enc(idOf(x))}/assign`,
     fields: [
       { name: 'account', label: 'legs.account', kind: 'text', needed: true },
-      { name: 'amount', label: 'payment.amount', kind: 'text', initial: held.remaining.amount, needed: true },
+      { name: 'amount', label: 'payment.amount', kind: 'amount', currency: held.remaining.currency, initial: held.remaining.amount, needed: true },
     ],
     body: v => ({ account: v.account.trim(), amount: part(v.amount) }),
-    needsPreview: true,
     command: v => ['payment', 'assign', idOf(x), '--account', v.account.trim(), ...options({ amount: part(v.amount) })],
   };
 }
@@ -132,7 +138,7 @@ export const cancel = (instance: string, subject: string, button: 'act.cancel' |
 });
 
 export const resolve = (i: Incident): Act => ({
-  title: 'act.incident.title', subject: `${i.elementId}: ${i.errorMessage}`, button: 'act.incident', path: `/api/v1/incidents/${enc(i.incidentKey)}/resolve`,
+  title: 'act.incident.title', subject: language() === 'en' ? `${i.elementId}: ${i.errorMessage}` : words(i.elementId), button: 'act.incident', path: `/api/v1/incidents/${enc(i.incidentKey)}/resolve`,
   fields: [
     ...(i.jobKey ? [{ name: 'retries', label: 'act.retries', kind: 'number', initial: '3', needed: true } as Field] : []),
     { name: 'variables', label: 'act.variables', kind: 'json', hint: 'act.variables.hint' },
@@ -163,13 +169,13 @@ export const move = (instance: string, token: Token, to: string, subject: string
 });
 
 /** Approves or rejects an action. Its requester cannot approve it, and may withdraw it. */
-export function answer(a: Action, yes: boolean, explanation = explanationOf(a)): Act {
+export function answer(a: Action, yes: boolean): Act {
   const { id, by, reason, tenantId } = a.action, verb = yes ? 'approve' : 'refuse';
   const mayApprove = may(`POST /api/v1/actions/${enc(id)}/approve`, [tenantId]), isOwn = by === me();
   return {
     title: `act.${verb}.title`, subject: `${titleOf(a)}\n${t('action.requested', { by, reason })}`, button: `act.${verb}`, danger: !yes,
     path: `/api/v1/actions/${enc(id)}/${verb}`, fields: [], body: () => ({}), command: () => ['action', verb, id],
-    effect: `act.${verb}.effect`, explanation: yes ? explanation : undefined, isPermitted: yes ? mayApprove && !isOwn : mayApprove || isOwn,
+    effect: `act.${verb}.effect`, explanation: yes ? explain(a.action) : undefined, isPermitted: yes ? mayApprove && !isOwn : mayApprove || isOwn,
   };
 }
 

@@ -21,12 +21,12 @@ export function subjectOf(cases: BreakCase[]): string {
 }
 
 function fieldsOf(cases: BreakCase[], as: BookingKind): Field[] {
-  const b = cases[0].break;
+  const b = cases[0].break, currency = b.item?.currency ?? b.currency;
   const payment: Field = { name: 'transactionId', label: 'book.payment', kind: 'text', needed: true };
   const reference: Field = { name: 'reference', label: 'column.id', kind: 'text' };
   if (as === 'match') return [
     { ...payment, needed: false, hint: 'book.payments.hint' },
-    { name: 'charge', label: 'book.charge', kind: 'text', hint: 'book.charge.hint' },
+    { name: 'charge', label: 'book.charge', kind: 'amount', currency, hint: 'book.charge.hint' },
   ];
   if (as === 'debit') return [{ name: 'account', label: 'accounts.account', kind: 'text', needed: true }];
   if (as === 'return') return [{ ...payment, initial: b.processInstanceKey && b.transactionId }, { ...reference, hint: 'book.return.hint' }];
@@ -36,7 +36,7 @@ function fieldsOf(cases: BreakCase[], as: BookingKind): Field[] {
   ];
   if (as === 'write-off' || !b.item?.descriptionText) return [];
   return [
-    { name: 'ruleLimit', label: 'book.limit', kind: 'text', hint: 'book.limit.hint' },
+    { name: 'ruleLimit', label: 'book.limit', kind: 'amount', currency, hint: 'book.limit.hint' },
     { name: 'ruleText', label: 'book.text', kind: 'text', initial: cases.length === 1 ? b.item.descriptionText : '' },
   ];
 }

@@ -4,7 +4,7 @@ import { money } from '../format';
 import { t } from '../texts/index.svelte';
 import { type Act, type Field, given, options, type Values } from './acts';
 
-const amount: Field = { name: 'amount', label: 'payment.amount', kind: 'text', hint: 'draw.amount.hint' };
+const amountIn = (currency: string): Field => ({ name: 'amount', label: 'payment.amount', kind: 'amount', currency, hint: 'draw.amount.hint' });
 const account: Field = { name: 'account', label: 'legs.account', kind: 'text', needed: true };
 const byHand: Field = { name: 'byHand', label: 'draw.byHand', kind: 'check' };
 const owed: Field = { name: 'owed', label: 'draw.owed', kind: 'check' };
@@ -13,10 +13,10 @@ const debitFlags = (v: Values) => [...(v.byHand ? ['--by-hand'] : []), ...(v.owe
 
 /** An act that draws on a part of a payment's money. members returns the rest of its request. */
 function draw(verb: 'correct' | 'recover' | 'write-off', part: MoneyPart, fields: Field[], members: (v: Values) => Values): Act {
-  const request = (v: Values) => ({ leg: part.leg, ...members(v), amount: v.amount.trim() });
+  const request = (v: Values) => ({ leg: part.leg, ...members(v), amount: v.amount });
   return {
     title: `draw.${verb}.title`, button: `draw.${verb}`, subject: [money(part.amount.amount, part.amount.currency), part.account].filter(Boolean).join(', '),
-    path: `/api/v1/transfers/${encodeURIComponent(part.transactionId)}/${verb}`, fields, needsPreview: true,
+    path: `/api/v1/transfers/${encodeURIComponent(part.transactionId)}/${verb}`, fields,
     body: v => ({ ...given(request(v)), ...debitMembers(v) }),
     command: v => ['payment', verb, part.transactionId, ...options(request(v)), ...debitFlags(v)],
   };
@@ -27,7 +27,7 @@ export function correct(part: MoneyPart): Act {
   const fields: Field[] = [
     { name: 'to', label: 'draw.to', kind: 'choice', initial: 'account', options: destinations },
     { ...account, when: v => v.to === 'account' },
-    amount,
+    amountIn(part.amount.currency),
     byHand,
     owed,
   ];
@@ -35,13 +35,13 @@ export function correct(part: MoneyPart): Act {
 }
 
 export const recover = (part: MoneyPart): Act =>
-  draw('recover', part, [{ ...account, initial: part.account }, amount, byHand], v => ({ account: v.account.trim() }));
+  draw('recover', part, [{ ...account, initial: part.account }, amountIn(part.amount.currency), byHand], v => ({ account: v.account.trim() }));
 
-export const writeOff = (part: MoneyPart): Act => ({ ...draw('write-off', part, [amount], () => ({})), danger: true });
+export const writeOff = (part: MoneyPart): Act => ({ ...draw('write-off', part, [amountIn(part.amount.currency)], () => ({})), danger: true });
 
-export const undo = (id: string, subject: string): Act => ({
+export const undo = (id: string, subject: string, currency: string): Act => ({
   title: 'draw.undo.title', button: 'draw.undo', subject, path: `/api/v1/transfers/${encodeURIComponent(id)}/correct`,
-  fields: [amount, byHand, owed],
-  needsPreview: true, body: v => ({ ...given({ to: 'source', amount: v.amount.trim() }), ...debitMembers(v) }),
-  command: v => ['payment', 'undo', id, ...options({ amount: v.amount.trim() }), ...debitFlags(v)],
+  fields: [amountIn(currency), byHand, owed],
+  body: v => ({ ...given({ to: 'source', amount: v.amount }), ...debitMembers(v) }),
+  command: v => ['payment', 'undo', id, ...options({ amount: v.amount }), ...debitFlags(v)],
 });

@@ -1,21 +1,17 @@
 // What the approver of an action is shown.
-import type { BatchPreview } from '../api/batches';
 import type { Action } from '../api/types';
-import { hasWarnings, uncheckedPayees } from '../batch/warnings';
-import { sumOf } from '../format';
-import { named, t } from '../texts/index.svelte';
-import { explain, type Explanation } from './explain';
+import { named } from '../texts/index.svelte';
 
 export const titleOf = ({ action }: Action) => named('action.kind', action.targets[0]?.booking?.reverses ? 'reversal' : action.kind);
 
 // The fields that the action's page presents in its own words. It lists every other one as it is, so an approver misses no new field.
 const presented = new Set([
   'id', 'kind', 'by', 'subject', 'reason', 'at', 'targets', 'approval', 'until', 'tenantId', 'variables', 'operation', 'decision', 'pending',
-  'reference', 'amount', 'settle', 'targetProcessDefinitionKey', 'elements', 'effect', 'typedEffect',
+  'reference', 'amount', 'settle', 'targetProcessDefinitionKey', 'elements', 'effect', 'typedEffect', 'returnFees', 'leaveOut',
 ]);
 
 // The same for the fields of an effect.
-const presentedOfEffect = new Set(['movements', 'attempts', 'warnings']);
+const presentedOfEffect = new Set(['movements', 'attempts', 'warnings', 'fees', 'priced', 'notes', 'failure']);
 
 // In a correction, a recovery or a write-off, from and to repeat what its movement says.
 const presentedOfDraw = new Set([...presented, 'from', 'to']);
@@ -42,14 +38,4 @@ export function otherDetails({ action }: Action): [string, string][] {
   const effect = action.typedEffect ?? {};
   const isDraw = ['correct', 'recover-receivable', 'write-off'].includes(action.kind) && effect.movements?.length;
   return [...others(action, isDraw ? presentedOfDraw : presented, ''), ...others(effect, presentedOfEffect, 'typedEffect.'), ...ofTargets];
-}
-
-/** Explains a stored action. The preview of a held batch knows which of its rows are duplicates, and what is still unchecked. */
-export function explanationOf({ action }: Action, batch?: BatchPreview): Explanation {
-  const explanation = explain(action);
-  if (batch?.status !== 'HELD') return explanation;
-  const all = action.kind === 'approve-batch' && (batch.draft || !batch.retryOf);
-  const amount = sumOf(batch.totals.map(x => (all ? x.all : x.new)));
-  const risks = [...(hasWarnings(batch) ? [t('effect.warnings')] : []), ...uncheckedPayees(batch)].map(text => ({ text }));
-  return { ...explanation, outcome: t(all ? 'effect.approve-batch' : 'effect.approve-new-rows', { amount }), risks: [...explanation.risks, ...risks] };
 }

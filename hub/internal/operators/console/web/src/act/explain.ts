@@ -1,6 +1,7 @@
-// Words a preview or a stored action from its typed fields. A kind that the catalogue lacks keeps payhub's own English sentence.
-import type { Schemas, Target } from '../api/types';
-import { money } from '../format';
+// Words a preview or a stored action from its typed fields. In English, a kind without a text keeps payhub's own sentence.
+import type { Fact, Schemas, Target } from '../api/types';
+import { nextStepOf, sentenceOf } from '../facts';
+import { money, sumOf } from '../format';
 import { firstComplete, language, named, t } from '../texts/index.svelte';
 
 /** What a preview and a stored action have in common. */
@@ -22,20 +23,22 @@ export interface Explanation {
   notes: string[];
   caption: string;
   movements: { from: Side; to: Side; amount: string }[];
+  /** The sum of the rows, if they have a fee. */
+  total: string;
   risks: Risk[];
   technical: (string | undefined)[];
   /** An account would reject the action. */
   blocks: boolean;
 }
 
-type Movement = NonNullable<Schemas['Effect']['movements']>[number];
+type Movement = Schemas['EffectMovement'];
 type Warning = NonNullable<Schemas['Effect']['warnings']>[number];
 
 const sentence = (clause: string): string => clause.replace(/^(?!payhub)./, first => first.toUpperCase()).replace(/[^.]$/, '$&.');
 
 function sideOf({ role, tenantId, rail, account, holder }: Schemas['EffectParty']): Side {
   const byRole = role ? named('legs.role', role) : '';
-  const parts = [holder, role === 'suspense' || !account ? byRole : '', account, rail || tenantId].filter(Boolean);
+  const parts = [holder, role === 'suspense' || role === 'fee' || !account ? byRole : '', account, rail || tenantId].filter(Boolean);
   return { name: parts[0] ?? '–', detail: parts.slice(1).join(' · ') };
 }
 
@@ -59,9 +62,9 @@ function namesOf(p: Planned): string[] {
   if (p.kind === 'decide') {
     const hasOperation = !!p.typedEffect?.movements?.length && !!operationOf(p); // A flow without legs has its own rules.
     if (hasOperation) return [`decide.${p.decision}.${operationOf(p)}`, `decide.${p.decision}`];
-    return p.decision === 'retry' && !p.operation ? ['decide.retry'] : [];
+    return p.decision === 'retry' && !p.operation ? ['decide.retry'] : ['decide'];
   }
-  if (p.kind === 'return' && p.decision) return []; // It moves a return from another payment, which only payhub's sentence names.
+  if (p.kind === 'return' && p.decision) return ['return.relink'];
   const booking = p.targets?.[0]?.booking;
   if (booking) return [`book.${booking.kind}`];
   return [p.settle ? `${p.kind}.${p.settle}` : p.kind];
@@ -81,29 +84,45 @@ function notesOf(p: Planned): string[] {
   return rule ? [t('rules.made', { text: rule.descriptionText, limit: rule.limit })] : [];
 }
 
+/** Only payhub's own English sentence has the cause of a failure without a fact, and the meaning of a warning that is new. */
+function needsServersSentence(p: Planned): boolean {
+  const { warnings = [], failure } = p.typedEffect ?? {};
+  const willFail = warnings.some(w => w.code === 'account-rejects' || w.code === 'not-refundable') && p.kind !== 'assign';
+  return willFail && failure?.code !== 'lacks-funds' || warnings.some(w => !named('warning', w.code, ''));
+}
+
 export function explain(p: Planned): Explanation {
-  const { movements = [], warnings = [], attempts = [] } = p.typedEffect ?? {};
-  const rows = movements.map(rowOf);
+  const { movements = [], fees = [], warnings = [], attempts = [], notes = [], failure } = p.typedEffect ?? {};
   const to = movements[0]?.to;
   const values = {
-    amount: rows.map(row => row.amount).join(' + '), to: to?.holder || to?.account || '',
+    amount: sumOf(movements.map(m => ({ ...m.amount, amount: m.amount.amount.replace('-', '') }))), to: to?.holder || to?.account || '',
     account: p.targets?.[0]?.account ?? '', operation: named('operation', operationOf(p)).toLowerCase(),
   };
-  const text = (prefix: string) => firstComplete(namesOf(p).flatMap(name => [`${prefix}.${name}`, `${prefix}.${name}.short`]), values);
+  const forms = (prefix: string) => namesOf(p).flatMap(name => ['', '.short', '.shorter'].map(form => `${prefix}.${name}${form}`));
+  const text = (prefix: string) => firstComplete(forms(prefix), values);
   const isUndoing = ['release', 'reverse'].includes(operationOf(p)); // Its movement is the payment's, and not its own.
   const common = {
-    caption: isUndoing ? t('payment') : text('moves') || t('effect.movements'), movements: rows,
-    blocks: warnings.some(w => w.code === 'account-rejects'),
+    caption: isUndoing ? t('payment') : text('moves') || t('effect.movements'), movements: [...movements, ...fees].map(rowOf),
+    total: fees.length ? sumOf([...movements, ...fees].map(m => m.amount)) : '',
+    blocks: !!failure || warnings.some(w => w.code === 'account-rejects'),
   };
-  const willFail = warnings.some(w => w.code === 'account-rejects' || w.code === 'not-refundable') && p.kind !== 'assign';
-  const isKnown = warnings.every(w => named('warning', w.code, ''));
-  // Only payhub's own sentence has the cause of a failure, and the meaning of a warning that is new.
-  if (text('does') && isKnown && !willFail) {
-    const risks = [...(text('risk') ? [{ text: text('risk') }] : []), ...warnings.map(riskOf)];
-    return { ...common, outcome: text('does'), notes: notesOf(p), risks, technical: [p.effect, attempts.join(', ')] };
+  if (language() === 'en' && (!text('does') || needsServersSentence(p))) {
+    const [first, ...lines] = (p.effect ?? '').split('\n');
+    const [outcome, ...clauses] = first.split('; ').map(sentence);
+    const typed = warnings.filter(w => w.transactionId || !clauses.length).map(riskOf);
+    return { ...common, outcome, notes: lines, risks: [...clauses.map(clause => ({ text: clause })), ...typed], technical: [attempts.join(', ')] };
   }
-  const [first, ...lines] = (p.effect ?? '').split('\n');
-  const [outcome, ...clauses] = first.split('; ').map(sentence);
-  const typed = warnings.filter(w => language() !== 'en' || w.transactionId || !clauses.length).map(riskOf);
-  return { ...common, outcome, notes: lines, risks: [...clauses.map(clause => ({ text: clause })), ...typed], technical: [attempts.join(', ')] };
+  const isRisk = (note: Fact) => note.code === 'payer-short' || note.code === 'funds-unchecked';
+  const risks = [text('risk'), ...notes.filter(isRisk).map(sentenceOf)].filter(Boolean).map(risk => ({ text: risk }));
+  return {
+    ...common, outcome: failure && sentenceOf(failure) || text('does') || named('action.kind', p.kind) + '.',
+    notes: [failure ? nextStepOf(failure) : '', ...notesOf(p), ...notes.filter(note => !isRisk(note)).map(sentenceOf)].filter(Boolean),
+    risks: [...risks, ...warnings.map(riskOf)], technical: [p.effect, attempts.join(', ')],
+  };
+}
+
+/** An action that has ended is shown without what its accounts had at the request. */
+export function withoutBalances(p: Planned): Planned {
+  const notes = p.typedEffect?.notes?.filter(note => !note.accountBalance);
+  return { ...p, typedEffect: { ...p.typedEffect, notes, failure: undefined } };
 }

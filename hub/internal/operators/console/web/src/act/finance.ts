@@ -47,7 +47,7 @@ export const changeAccount = (tenant: string, a: Account, what: 'fund' | 'block'
   title: `accounts.${what}.title`, subject: `${a.account}, ${a.displayName} (${a.currency})`, button: `accounts.${what}`, danger: what === 'block',
   path: `${accountsPath(tenant)}/${encodeURIComponent(a.account)}/${what}`,
   fields: what !== 'fund' ? [] : [
-    { name: 'amount', label: 'payment.amount', kind: 'text', needed: true },
+    { name: 'amount', label: 'payment.amount', kind: 'amount', currency: a.currency, needed: true },
     { name: 'reference', label: 'accounts.reference', kind: 'text', hint: 'accounts.reference.hint', needed: true },
   ],
   body: v => (what === 'fund' ? { amount: { amount: v.amount, currency: a.currency }, reference: v.reference } : {}),

@@ -27,7 +27,7 @@ const days = () => ({ name: 'days', label: { text: say('days') }, kind: 'number'
 const numberOf = (text: string): number | string => (/^\d+$/.test(text.trim()) ? Number(text) : text);
 
 export const issue = (tenant: string, client: string, { id, sha256 }: NewKey): Act => ({
-  title: { text: say('issue.title') }, button: { text: say('issue') }, subject: `${tenant} / ${client}`, needsPreview: true,
+  title: { text: say('issue.title') }, button: { text: say('issue') }, subject: `${tenant} / ${client}`,
   path: pathOf(tenant, client, 'issue'),
   fields: [
     { name: 'accounts', label: { text: say('accounts.field') }, kind: 'text' },
@@ -42,7 +42,7 @@ export const issue = (tenant: string, client: string, { id, sha256 }: NewKey): A
 });
 
 export const rotate = ({ tenantId: tenant, client }: ClientKey, { id, sha256 }: NewKey): Act => ({
-  title: { text: say('rotate.title') }, button: { text: say('rotate') }, subject: `${tenant} / ${client}`, needsPreview: true,
+  title: { text: say('rotate.title') }, button: { text: say('rotate') }, subject: `${tenant} / ${client}`,
   path: pathOf(tenant, client, 'rotate'),
   fields: [days(), { name: 'overlap', label: { text: say('overlap') }, kind: 'number', initial: '24', needed: true }],
   body: v => ({ id, sha256, days: numberOf(v.days), overlapSeconds: /^\d+$/.test(v.overlap) ? 3600 * Number(v.overlap) : v.overlap }),

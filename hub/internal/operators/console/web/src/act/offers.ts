@@ -1,8 +1,10 @@
 // An offer of the list of work, as an act. The offer has the request, so a new kind needs no code here.
+import * as batches from '../api/batches';
 import { post } from '../api/call';
 import * as payhub from '../api/payhub';
 import { download } from '../api/submissions';
 import type { Offer, WorkItem } from '../api/types';
+import { risksOf } from '../batch/warnings';
 import { named } from '../texts/index.svelte';
 import { labelOf } from '../work/item';
 import { type Act, answer, type Field } from './acts';
@@ -18,9 +20,11 @@ export function needsItsPage(item: WorkItem, offer: Offer): boolean {
   return offer.kind === 'retry-rows' || offer.kind === 'complete-task' && offer.inputs.length > 0;
 }
 
-function fieldsOf({ kind, inputs }: Offer): Field[] {
+function fieldsOf({ amounts }: WorkItem, { kind, inputs }: Offer): Field[] {
   if (kind === 'upload-response') return [{ name: 'content', label: 'batch.file', kind: 'file', needed: true }];
-  return inputs.map(name => ({ name, label: { text: named('input', name) }, kind: 'text', needed: true }));
+  return inputs.map(name => ({
+    name, label: { text: named('input', name) }, kind: name === 'charge' ? 'amount' : 'text', currency: amounts[0]?.currency, needed: true,
+  }));
 }
 
 export async function actOf(item: WorkItem, offer: Offer): Promise<Act> {
@@ -30,13 +34,16 @@ export async function actOf(item: WorkItem, offer: Offer): Promise<Act> {
   }
   const label = { text: labelOf(item, offer) };
   const act: Act = {
-    title: label, button: label, subject: '', evidence: item, path: offer.path, fields: fieldsOf(offer),
+    title: label, button: label, subject: '', evidence: item, path: offer.path, fields: fieldsOf(item, offer),
     body: v => ({ ...offer.body, ...Object.fromEntries(offer.inputs.map(name => [name, v[name]?.trim()])) }),
     command: v => ['work', 'do', item.id, offer.id, ...offer.inputs.flatMap(name => ['--input', `${name}=${v[name]?.trim()}`])],
   };
   const onRail = ['--tenant', tenantId, '--rail', rail];
   if (offer.kind === 'upload-response') act.command = v => ['submission', 'upload', v.name || '…', ...onRail];
-  if (offer.needsReason) return { ...act, needsPreview: true };
+  if (offer.kind === 'approve-batch' || offer.kind === 'approve-new-rows') {
+    act.risks = risksOf(await batches.preview(item.about.batchId ?? '', { page: 1, mark: '' }));
+  }
+  if (offer.needsReason) return act;
 
   act.effect = { text: named('offer.effect', offer.id, offer.effect ?? '') };
   if (offer.kind !== 'download') return { ...act, send: body => post(offer.path, body) };

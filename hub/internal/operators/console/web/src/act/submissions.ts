@@ -11,7 +11,7 @@ export const seal = (s: Submission): Act => ({
 });
 
 export const decide = (s: Submission): Act => ({
-  title: 'submission.decide', subject: s.id, button: 'act.decide', path: `/api/v1${pathOf(s)}/decide`, needsPreview: true,
+  title: 'submission.decide', subject: s.id, button: 'act.decide', path: `/api/v1${pathOf(s)}/decide`,
   fields: [{
     name: 'decision', label: 'act.decide.what', kind: 'choice', initial: s.decisions[0],
     options: s.decisions.map(value => ({ value, label: t(`submission.decision.${value}`) })),
@@ -21,7 +21,7 @@ export const decide = (s: Submission): Act => ({
 
 /** content is in base64. */
 export const upload = (s: Submission, name: string, content: string): Act => ({
-  title: 'submission.upload', subject: name, button: 'submission.upload', fields: [], needsPreview: true,
+  title: 'submission.upload', subject: name, button: 'submission.upload', fields: [],
   path: `/api/v1/rails/${encodeURIComponent(s.tenantId)}/${encodeURIComponent(s.rail)}/responses`,
   body: () => ({ name, content }), command: () => ['submission', 'upload', name, ...onRail(s)],
 });

@@ -28,7 +28,7 @@ export const at = (id: string) => '/api/v1/batches/' + encodeURIComponent(id);
 export interface View { page: number; mark: string }
 
 export const held = (q: Query, s: AbortSignal) => get<Result<'listHeldBatches'>>(at('held'), q, s);
-export const preview = (id: string, view: View, s: AbortSignal) => get<Result<'previewBatch'>>(at(id) + '/preview', { ...view }, s);
+export const preview = (id: string, view: View, s?: AbortSignal) => get<Result<'previewBatch'>>(at(id) + '/preview', { ...view }, s);
 export const failedRows = (id: string, page: number, s: AbortSignal) => get<Result<'listFailedRows'>>(at(id) + '/failed-rows', { page }, s);
 export const reject = (id: string) => post(at(id) + '/reject', undefined);
 export const retry = (id: string, rows?: Correction[]) => post<Result<'draftRetry'>>(at(id) + '/retry', { rows });

@@ -2,7 +2,7 @@
 import { connection } from './connection.svelte';
 import { usable } from './json';
 import { operator } from './operator.svelte';
-import { Problem, kindOf } from './problem';
+import { Problem, classOf, kindOf } from './problem';
 import { session, unauthenticated, type User } from './session.svelte';
 import { t } from '../texts/index.svelte';
 
@@ -44,13 +44,14 @@ async function call(method: string, path: string, query?: Query, body?: unknown,
   return response;
 }
 
-/** Reads the error of either API: {error, cure} of /api/v1, RFC 9457 of /v2, errorDescription of the payment API. */
+/** Reads the error of either API: {error, cure, fact} of /api/v1, RFC 9457 of /v2, errorDescription of the payment API. */
 async function refusal(response: Response): Promise<Problem> {
   const kind = kindOf(response.status);
   if (kind === 'session') return new Problem(kind, t('problem.session'), t('problem.session.cure'), 401);
   const body = await response.json().catch(() => ({}));
   const what = body.error ?? body.detail ?? body.errorDescription ?? t('problem.status', { status: response.status });
-  return Object.assign(new Problem(kind, String(what), String(body.cure ?? ''), response.status, body.violations), { sheet: body.sheet });
+  const problem = new Problem(kind, String(what), String(body.cure ?? ''), response.status, body.violations);
+  return Object.assign(problem, { sheet: body.sheet, fact: body.fact ?? { code: classOf(response.status) } });
 }
 
 /** Asks a question. */

@@ -1,4 +1,5 @@
 import type { Sheet } from './batches';
+import type { Fact } from './types';
 
 /** What kind of answer, or silence, it was. */
 export type ProblemKind = 'lost' | 'session' | 'denied' | 'missing' | 'refused' | 'failed';
@@ -7,6 +8,8 @@ export type ProblemKind = 'lost' | 'session' | 'denied' | 'missing' | 'refused' 
 export class Problem extends Error {
   /** The columns of a batch's file, if a layout may correct the violations. */
   sheet?: Sheet;
+  /** It is set if the message is the server's or the browser's English, and not the console's own text. */
+  fact?: Fact;
 
   constructor(readonly kind: ProblemKind, what: string, readonly cure = '', readonly status = 0, readonly violations: string[] = []) {
     super(what);
@@ -15,7 +18,14 @@ export class Problem extends Error {
 
 /** Anything that was thrown as a Problem. */
 export function problemOf(thrown: unknown): Problem {
-  return thrown instanceof Problem ? thrown : new Problem('failed', thrown instanceof Error ? thrown.message : String(thrown));
+  if (thrown instanceof Problem) return thrown;
+  return Object.assign(new Problem('failed', thrown instanceof Error ? thrown.message : String(thrown)), { fact: { code: 'internal' } });
+}
+
+/** The class of an error, for an API that sends no fact and for a code that this console does not know. */
+export function classOf(status: number): string {
+  const classes: Record<number, string> = { 403: 'forbidden', 404: 'not-found', 409: 'conflict', 429: 'unavailable', 501: 'unsupported' };
+  return classes[status] ?? (status > 501 ? 'unavailable' : status >= 400 && status < 500 ? 'invalid' : 'internal');
 }
 
 export function kindOf(status: number): ProblemKind {

@@ -49,6 +49,7 @@ export type Cluster = Schemas['Cluster'];
 
 export type Action = Schemas['Action'];
 export type Target = Schemas['Target'];
+export type Fact = Schemas['Fact'];
 export type Preview = Schemas['Preview'];
 export type HeldStatement = Schemas['HeldStatement'];
 export type StatementTarget = Schemas['StatementTarget'];

@@ -13,7 +13,7 @@ export interface Payment {
   id: string; state: State; from: Party; to: Party; amount: string; currency: string;
   fees: (Amount & { bearer: 'PAYER' | 'PAYEE' })[];
   nextAction?: { type: string; quote?: Quote };
-  failure?: { code: string; message: string };
+  failure?: { code: string; message: string; party?: 'from' | 'to' };
 }
 
 export interface Delivery {

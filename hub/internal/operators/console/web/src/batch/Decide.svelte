@@ -2,40 +2,32 @@
   // The decision on a held batch: an operator requests it, and a second user approves it.
   import { answer } from '../act/acts';
   import { ask } from '../act/ask.svelte';
-  import { explanationOf } from '../act/effect';
+  import { explain } from '../act/explain';
   import { may } from '../api/access.svelte';
   import * as batches from '../api/batches';
-  import * as payhub from '../api/payhub';
   import { type Problem, problemOf } from '../api/problem';
-  import { load } from '../load.svelte';
+  import type { Action } from '../api/types';
   import ActButton from '../parts/ActButton.svelte';
   import Dialog from '../parts/Dialog.svelte';
   import Trouble from '../parts/Trouble.svelte';
-  import { t } from '../texts/index.svelte';
-  import { uncheckedPayees } from './warnings';
+  import { type Key, t } from '../texts/index.svelte';
+  import { approveBatch, payBatch } from './approval';
 
-  let { batch: b, done }: { batch: batches.BatchPreview; done: () => void } = $props();
+  let { batch: b, waiting, leftOut, done }: { batch: batches.BatchPreview; waiting: Action[]; leftOut: number[]; done: () => void } = $props();
   const id = $derived(b.batchId);
-  const waiting = load(s => payhub.actions({ state: 'WAITING', target: id }, s), c => !!c.actions, 5000);
   let discarding = $state(false);
   let problem = $state.raw<Problem>();
 
-  function pay(verb: string, label: 'batch.pay' | 'batch.pay.new' | 'batch.pay.all') {
-    const subject = [b.file || b.correlationId, ...uncheckedPayees(b)].join('\n');
-    ask({
-      title: label, subject, button: label, danger: verb === 'approve', path: `${batches.at(id)}/${verb}`, fields: [],
-      body: () => ({}), command: () => ['batch', verb, id, '--tenant', b.payerFsp],
-    }, done);
-  }
+  const pay = (verb: 'approve' | 'approve-new-rows', label: Key) => ask(payBatch(b, verb, label, leftOut), done);
   const usual = $derived(b.duplicateRows ? 'batch.pay.new' : 'batch.pay');
   const discard = () => batches.reject(id).then(done, thrown => { problem = problemOf(thrown); });
 </script>
 
-{#each waiting.data?.items ?? [] as a (a.action.id)}
-  {@const effect = explanationOf(a, b)}
+{#each waiting as a (a.action.id)}
+  {@const effect = explain(a.action)}
   <div class="effect row">
-    <p class="wrap">{t('action.requested', { by: a.action.by, reason: a.action.reason })}<br /><strong>{[effect.outcome, ...effect.risks.map(risk => risk.text)].join(' ')}</strong></p>
-    <ActButton class="main" act={answer(a, true, effect)} done={done}>{t('act.approve')}</ActButton>
+    <p class="wrap">{t('action.requested', { by: a.action.by, reason: a.action.reason })}<br /><strong>{[effect.outcome, ...effect.notes, ...effect.risks.map(risk => risk.text)].join(' ')}</strong></p>
+    <ActButton class="main" act={approveBatch(a, b, leftOut)} done={done}>{t('act.approve')}</ActButton>
     <ActButton act={answer(a, false)} done={done}>{t('act.refuse')}</ActButton>
   </div>
 {:else}

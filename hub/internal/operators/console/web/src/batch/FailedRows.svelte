@@ -6,6 +6,7 @@
   import { money } from '../format';
   import { load } from '../load.svelte';
   import Answer from '../parts/Answer.svelte';
+  import Said from '../parts/Said.svelte';
   import Trouble from '../parts/Trouble.svelte';
   import { reasonOf } from '../reasons';
   import { go, part, to } from '../route.svelte';
@@ -53,7 +54,7 @@
             {/if}
             <p class="wrap">
               <a href={to('/payments/' + part(r.transactionId))}>{t('batch.row')} {r.row}: {money(r.amount.amount, r.amount.currency)}</a><br />
-              <span class="soft small">{reasonOf(r.code) || r.reason}</span>
+              <span class="soft small">{#if r.code}{reasonOf(r.code)}{:else}<Said text={r.reason} />{/if}</span>
               {#if r.outcome !== 'void'}<br /><span class="wait small">{t(`batch.outcome.${r.outcome}`)}</span>{/if}
               {#if r.skippedBy}<br /><a class="wait small" href={to('/batches/' + part(r.skippedBy))}>{t('batch.retry.skipped')}</a>{/if}
             </p>

@@ -2,12 +2,17 @@
   // The rows of a held batch, with the names that their payees' places have.
   import type { BatchPreview, View } from '../api/batches';
   import { isPhone, money, words } from '../format';
-  import { named, t } from '../texts/index.svelte';
+  import { language, named, t } from '../texts/index.svelte';
   import { addressLine } from './address';
   import Marks from './Marks.svelte';
   import Pages from './Pages.svelte';
 
-  let { batch, view = $bindable() }: { batch: BatchPreview; view: View } = $props();
+  /** leftOut has the rows that this user leaves out, and requested those that the request has left out already. */
+  let { batch, view = $bindable(), leftOut = $bindable(), requested = [], mayChoose }: {
+    batch: BatchPreview; view: View; leftOut: number[]; requested?: number[]; mayChoose: boolean;
+  } = $props();
+  const isPaid = (row: number) => !leftOut.includes(row) && !requested.includes(row);
+  const choose = (row: number, pays: boolean) => { leftOut = pays ? leftOut.filter(other => other !== row) : [...leftOut, row]; };
   let card: HTMLElement;
   const mark = $derived(view.mark);
   $effect(() => { if (mark) card.scrollIntoView({ block: 'nearest' }); });
@@ -17,6 +22,7 @@
 <section class="card">
   <header bind:this={card}>
     <h2>{t(view.mark ? 'review.selected' : 'batch.rows')}</h2>
+    {#if mayChoose}<span class="soft small">{t('batch.leaveOut')}</span>{/if}
     {#if view.mark}<button type="button" onclick={() => { view = { page: 1, mark: '' }; }}>{t('review.all')}</button>{/if}
     <Pages bind:page={view.page} pages={batch.pages} />
   </header>
@@ -29,11 +35,15 @@
     </thead>
     <tbody>
       {#each batch.rows as r (r.row)}
-        <tr>
+        <tr class:out={!isPaid(r.row)}>
           <td>
+            {#if mayChoose}
+              <input type="checkbox" aria-label={t('batch.pay.row', { row: r.row })} disabled={requested.includes(r.row)}
+                bind:checked={() => isPaid(r.row), pays => choose(r.row, pays)} />
+            {/if}
             {r.row}
             {#if r.duplicate}<span class="count wait">{t('batch.duplicate')}</span>{/if}
-            {#if r.risk}<span class="count wait" title={r.risk}>{t('batch.atRisk')}</span>{/if}
+            {#if r.risk}<span class="count wait" title={language() === 'en' ? r.risk : undefined}>{t('batch.atRisk')}</span>{/if}
           </td>
           <td class="end"><strong>{money(r.amount.amount, r.amount.currency)}</strong></td>
           <td class="wide wrap payer" class:whole={isPhone(r.payer.partyIdentifier)} data-label={t('payment.payer')}>{r.payer.partyIdentifier}</td>
@@ -54,6 +64,7 @@
 </section>
 
 <style>
+  .out strong { text-decoration: line-through; }
   @media (min-width: 44.01rem) { .marks { width: 34%; } }
   @media (min-width: 75rem) { .payer { min-width: 8rem; } strong { white-space: nowrap; } }
 </style>

@@ -2,6 +2,7 @@
   // What the review has found in one row.
   import type { Destination, HeldRow } from '../api/batches';
   import { money } from '../format';
+  import Said from '../parts/Said.svelte';
   import { part, to } from '../route.svelte';
   import { t } from '../texts/index.svelte';
   import { addressLine } from './address';
@@ -13,10 +14,10 @@
     [d.payee.partyIdentifier, d.payeeTenant !== row.payeeTenant && d.payeeTenant, d.bankCode].filter(Boolean).join(' ');
 </script>
 
-{#if m.rejection}<p class="bad">{t('mark.rejected', { why: m.rejection })}</p>{/if}
+{#if m.rejection}<div class="bad">{t('mark.rejected')} <Said text={m.rejection} /></div>{/if}
 {#if m.payeeCheck}<p class={tones[m.payeeCheck]}>{t(`mark.payee.${m.payeeCheck}`)}</p>{/if}
 {#if m.lacksAddress}<p class="wait">{t('mark.noAddress')}</p>{/if}
-{#if m.form}<p class="wait">{t('mark.form', { why: m.form })}</p>{/if}
+{#if m.form}<div class="wait">{t('mark.form')} <Said text={m.form} /></div>{/if}
 {#if row.unpaidIn}
   <p class="wait">{t('mark.duplicateUnpaid')} (<a href={to('/batches/' + part(row.unpaidIn))}>{t('batch.duplicates.of')}</a>)</p>
 {/if}

@@ -2,7 +2,8 @@
   // What was not read of a file.
   import type { Notes } from '../api/batches';
   import { count } from '../format';
-  import { t } from '../texts/index.svelte';
+  import Technical from '../parts/Technical.svelte';
+  import { language, t } from '../texts/index.svelte';
 
   let { notes }: { notes: Notes } = $props();
   const listed = $derived(notes.leftOut ?? []);
@@ -17,7 +18,12 @@
     {#if notes.zeroRows > listed.length}<p class="soft">…</p>{/if}
   </details>
 {/if}
-{#each notes.warnings ?? [] as warning (warning)}<p class="note wrap">{warning}.</p>{/each}
+{#if language() === 'en'}
+  {#each notes.warnings ?? [] as warning (warning)}<p class="note wrap">{warning}.</p>{/each}
+{:else if notes.warnings?.length}
+  <p>{t('review.notes')}</p>
+  <Technical texts={notes.warnings} />
+{/if}
 
 <style>
   summary { cursor: pointer; }

@@ -1,18 +1,17 @@
 <script lang="ts">
   // What an operator should know before a held batch is paid. The approver's page shows the same.
-  import { type BatchPreview, type Payer, warningKinds } from '../api/batches';
+  import { type BatchPreview, warningKinds } from '../api/batches';
   import type { Amount } from '../api/types';
   import { count, money } from '../format';
   import Time from '../parts/Time.svelte';
   import { part, to } from '../route.svelte';
-  import { named, t } from '../texts/index.svelte';
+  import { t } from '../texts/index.svelte';
   import Notes from './Notes.svelte';
-  import { hasWarnings } from './warnings';
+  import { coverOf, payerName, shortFloatOf, warningsOf } from './warnings';
 
   let { batch: b, select }: { batch: BatchPreview; select: (mark: string) => void } = $props();
   const review = $derived(b.review!);
   const sum = (a?: Amount) => (a ? money(a.amount, a.currency) : '');
-  const nameOf = (p: Payer) => (p.holder ? `${p.holder} (${p.payer.partyIdentifier})` : p.payer.partyIdentifier);
   const tones = { covered: 'soft', short: 'bad', unusable: 'bad', shortWithDuplicates: 'wait', unchecked: 'wait' };
   const payees = $derived(review.payees);
   const lookedUp = $derived(payees.matching + payees.suspect + payees.unchecked);
@@ -27,7 +26,7 @@
     <h2>{t('review')}</h2>
     {#if review.rowsWithWarnings}
       <button type="button" onclick={() => select('warning')}>{t('review.warnings', { n: review.rowsWithWarnings, rows: count(review.rowsWithWarnings) })}</button>
-    {:else if !hasWarnings(b)}<span class="good">{t('review.clean')}</span>{/if}
+    {:else if !warningsOf(b).length && !b.rowsAtRisk}<span class="good">{t('review.clean')}</span>{/if}
   </header>
   <ul class="wrap">
     <li>
@@ -47,13 +46,11 @@
     {/each}
     {#if review.changesUnchecked}<li class="wait">{t('review.changesUnchecked')}</li>{/if}
     {#each review.payers as p, i (i)}
-      <li class={tones[p.cover]}>
-        {t(`review.cover.${p.cover}`, { payer: nameOf(p), needed: sum(p.new), all: sum(p.all), available: sum(p.available), why: named('reason', p.code ?? '') })}
-      </li>
+      <li class={tones[p.cover]}>{coverOf(p)}</li>
     {/each}
     {#if review.payersUnchecked}<li class="wait">{t('review.payersUnchecked', { n: count(review.payersUnchecked) })}</li>{/if}
     {#each b.totals as x, i (i)}
-      {#if x.short}<li class="bad">{t('review.float', { rail: x.payeeFsp, needed: sum(x.new), float: sum(x.float) })}</li>{/if}
+      {#if x.short}<li class="bad">{shortFloatOf(x)}</li>{/if}
       {#if x.floatUnchecked}<li class="soft">{t('review.floatUnchecked', { rail: x.payeeFsp })}</li>{/if}
     {/each}
   </ul>
@@ -63,7 +60,7 @@
         {@const last = p.last}
         {#if last}
           <li>
-            {t('review.last', { payer: nameOf(p) })}
+            {t('review.last', { payer: payerName(p) })}
             <a href={to('/batches/' + part(last.batchId))}>{last.file || t('payment.batch')}</a>, <Time at={last.createdAt} />:
             {t('review.last.totals', { before: sum(last.total), now: sum(p.all) })}
             {#if !last.newPayees && !last.otherAmounts && !last.missingPayees}<strong>{t('review.last.same')}</strong>{/if}
@@ -80,7 +77,7 @@
             </li>
           {/if}
         {:else}
-          <li class={p.lastUnchecked ? 'wait' : 'soft'}>{t(p.lastUnchecked ? 'review.last.unchecked' : 'review.last.none', { payer: nameOf(p) })}</li>
+          <li class={p.lastUnchecked ? 'wait' : 'soft'}>{t(p.lastUnchecked ? 'review.last.unchecked' : 'review.last.none', { payer: payerName(p) })}</li>
         {/if}
       {/each}
     </ul>

@@ -3,7 +3,8 @@
   import { model as fetchModel } from '../api/payhub';
   import { type Problem, problemOf } from '../api/problem';
   import Trouble from '../parts/Trouble.svelte';
-  import { t } from '../texts/index.svelte';
+  import { language, t } from '../texts/index.svelte';
+  import { translated } from './translated';
   import type { Drawing, Model, Sign } from './viewer';
 
   let { definition, process, marks, signs, label, ready, picked, reveal, tool }: {
@@ -43,7 +44,7 @@
 
   $effect(() => {
     const d = drawing, key = wanted;
-    void turn;
+    void [turn, language()];
     if (!d) return;
     let stale = false, address = '';
     problem = undefined;
@@ -51,7 +52,7 @@
       const { layOut } = await import('./viewer');
       const laidOut = await layOut(xml, process);
       if (stale) return;
-      const model = await d.show(laidOut ?? xml);
+      const model = await d.show(translated(laidOut ?? xml));
       if (stale) return;
       if (laidOut) saved = address = URL.createObjectURL(new Blob([laidOut], { type: 'application/octet-stream' }));
       drawn = key;

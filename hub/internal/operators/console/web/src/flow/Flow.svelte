@@ -15,6 +15,7 @@
   import { replay, tells, type Token, tokens } from './path';
   import Timeline from './Timeline.svelte';
   import Variables from './Variables.svelte';
+  import Said from '../parts/Said.svelte';
   import type { Model, Sign } from './viewer';
 
   let { instance, change, resolve, move, known = false }: { instance: string; /** It is on a payment's page, which shows the incidents itself and has no engineer's terms. */ known?: boolean; change?: (v: Variable) => void; resolve?: (i: Incident) => void; move?: (token: Token, to: string, title: string) => void } = $props();
@@ -93,7 +94,7 @@
     {#if (open.length && !known) || timers.length || detail.subscriptions.length || jobs.length || tasks.data?.length}
       <ul class="waits" aria-label={t('flow.waits')}>
         {#each known ? [] : open as i (i.incidentKey)}
-          <li class="bad"><span class="wrap"><strong>{t('flow.incident', { name: name(i.elementId) })}</strong> {i.errorMessage}</span>{#if resolve}<button type="button" onclick={() => resolve(i)}>{t('act.incident')}</button>{/if}</li>
+          <li class="bad"><span class="wrap"><strong>{t('flow.incident', { name: name(i.elementId) })}</strong> <Said text={i.errorMessage} /></span>{#if resolve}<button type="button" onclick={() => resolve(i)}>{t('act.incident')}</button>{/if}</li>
         {/each}
         {#each jobs as j (j.jobKey)}
           <li><span class="wrap"><strong>{name(j.elementId)}</strong> {j.worker && (j.deadline ?? 0) > clockNow() ? t('flow.job.leased', { worker: j.worker }) : t('flow.job.open', { type: j.type })}{j.errorMessage ? ' ' + t('flow.job.last', { error: j.errorMessage }) : ''}</span></li>

@@ -59,9 +59,11 @@
     return { text: x.endedAt ? 'money.none' : 'money.nothing', tone: 'calm' };
   });
   const why = (o: string[]) => o.map(k => moves.get(k)).find(m => m?.code && m.outcome !== 'done')?.code;
+  // One operation may serve both sides, and only one of them has rejected it.
+  const rejection = (side: string) => (last(side)?.operation !== 'transfer' || (x.details?.summary?.failure?.side ?? side) === side ? last(side)?.code : undefined);
   const sides = $derived([
-    { role: (isReturnOfPayout(x) ? 'legs.back.payer' : 'payment.payer') as Key, who: nameOf(x, 'payer'), tenant: x.tenantId || x.details?.payer.dfspId, account: x.details?.payer.account, sum: x.details?.debit, side: payer, reason: byLegs ? last('payer')?.code : why(['release', 'book', 'hold']) },
-    { role: (isReturnOfPayout(x) ? 'legs.back.payee' : 'payment.payee') as Key, who: nameOf(x, 'payee'), tenant: x.payeeTenantId || x.details?.payee.dfspId, account: x.details?.payee.account, sum: leg('payee')?.amount, side: payee, reason: byLegs ? last('payee')?.code : why(['credit']) },
+    { role: (isReturnOfPayout(x) ? 'legs.back.payer' : 'payment.payer') as Key, who: nameOf(x, 'payer'), tenant: x.tenantId || x.details?.payer.dfspId, account: x.details?.payer.account, sum: x.details?.debit, side: payer, reason: byLegs ? rejection('payer') : why(['release', 'book', 'hold']) },
+    { role: (isReturnOfPayout(x) ? 'legs.back.payee' : 'payment.payee') as Key, who: nameOf(x, 'payee'), tenant: x.payeeTenantId || x.details?.payee.dfspId, account: x.details?.payee.account, sum: leg('payee')?.amount, side: payee, reason: byLegs ? rejection('payee') : why(['credit']) },
   ]);
 </script>
 

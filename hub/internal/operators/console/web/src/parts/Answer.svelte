@@ -12,7 +12,7 @@
   {#if of.problem && of.problem.kind !== 'lost' && of.problem.kind !== 'session'}<Trouble problem={of.problem} again={of.again} />{/if}
   <div aria-busy={of.busy}>{@render children(of.data)}</div>
 {:else if of.problem}
-  <Trouble problem={of.problem} again={of.again} />
+  <Trouble problem={of.problem} again={of.again} ifLost="problem.lost.retries" />
 {:else}
   <div class="outline" role="status"><span class="hidden">{t('loading')}</span>{#each { length: lines } as _}<i class="pulse"></i>{/each}</div>
 {/if}

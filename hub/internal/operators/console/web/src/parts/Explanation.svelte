@@ -5,7 +5,9 @@
   import { t } from '../texts/index.svelte';
   import Technical from './Technical.svelte';
 
-  let { of }: { of: Explanation } = $props();
+  /** further are risks that the effect itself does not have. */
+  let { of, further = [] }: { of: Explanation; further?: string[] } = $props();
+  const risks: Explanation['risks'] = $derived([...of.risks, ...further.map(text => ({ text }))]);
 </script>
 
 <div class="explanation">
@@ -23,11 +25,12 @@
           </tr>
         {/each}
       </tbody>
+      {#if of.total}<tfoot><tr><th scope="row" colspan="2">{t('effect.total')}</th><td class="end amount">{of.total}</td></tr></tfoot>{/if}
     </table>
   {/if}
-  {#if of.risks.length}
+  {#if risks.length}
     <ul aria-label={t('effect.risks')}>
-      {#each of.risks as risk, i (i)}
+      {#each risks as risk, i (i)}
         <li class="wrap">{risk.text} {#if risk.transactionId}<a href={to('/payments/' + part(risk.transactionId))}>{t('payment.show')}</a>{/if}</li>
       {/each}
     </ul>
@@ -41,6 +44,7 @@
   table { max-width: 44rem; background: var(--card); border: 1px solid var(--line); }
   caption { padding-bottom: .2rem; text-align: left; font-size: var(--s); color: var(--soft); }
   th, td, th:first-child, td:first-child, th:last-child, td:last-child { padding: .3rem .5rem; }
+  tfoot tr { border-top: 1px solid var(--edge); }
   .amount { font-weight: 600; white-space: nowrap; }
   ul { display: grid; gap: .25rem; }
   li { padding-left: .6rem; border-left: 3px solid var(--wait); }

@@ -5,9 +5,12 @@
   import type { Loaded } from '../load.svelte';
   import { reasonOf } from '../reasons';
   import { part, to } from '../route.svelte';
-  import { named, t } from '../texts/index.svelte';
+  import { language, named, t } from '../texts/index.svelte';
   import { textOf } from '../timeline';
   import Answer from './Answer.svelte';
+  import Outcome from './Outcome.svelte';
+  import Said from './Said.svelte';
+  import Technical from './Technical.svelte';
   import Time from './Time.svelte';
 
   let { story }: { story: Loaded<Schemas['Timeline']> } = $props();
@@ -30,13 +33,16 @@
               {#if e.until}<span class="soft">{t('story.again')} <Time at={e.until} absolute /></span>{/if}
               {#if e.reference && e.kind === 'sequel'}<a class="mono" href={to('/payments/' + part(e.reference))}>{e.reference}</a>
               {:else if e.reference}<span class="mono soft">[{e.reference}]</span>{/if}
-              {#if e.detail}<span class="soft">{t('item.quoted', { text: e.detail })}</span>{:else if e.code}<span class="soft">{reasonOf(e.code)}</span>{/if}
+              {#if e.kind === 'action' && e.detail && !e.by}
+                <span class="soft"><Outcome of={{ done: e.wording?.text === 'entry.action.DONE', detail: e.detail, fact: e.result }} /></span>
+              {:else if e.detail && (e.kind === 'action' || language() === 'en')}<span class="soft">{t('item.quoted', { text: e.detail })}</span>
+              {:else}<span class="soft">{reasonOf(e.code)}</span><Technical texts={[e.detail]} />{/if}
             </span>
             {#if e.amount}<span class="whole">{money(e.amount.amount, e.amount.currency)}</span>{/if}
           </li>
         {/each}
         {#each x.failedStarts ?? [] as start, i (i)}
-          <li><span class="what wrap">{t('story.failedStart', { name: start.name, code: start.failure.code })} <span class="soft">{start.failure.message}</span></span></li>
+          <li><span class="what wrap">{t('story.failedStart', { name: start.name, code: start.failure.code })} <span class="soft"><Said text={start.failure.message} /></span></span></li>
         {/each}
         {#if x.incomplete}<li class="soft">{t('record.incomplete')}</li>{/if}
       </ol>

@@ -19,7 +19,7 @@
         <td><Badge kind="payment" value={r.summary?.undone ?? r.state} /></td>
         <td class="end">{amount(r.amount, currency)} <span class="soft">{currency}</span></td>
         <td class="wide"><a class="wrap" href={to('/payments/' + part(r.transactionId))}>{r.summary?.receipt || t('act.refund.show')}</a></td>
-        <td class="soft small wide wrap">{reasonOf(r.summary?.reasonCode)}</td>
+        <td class="soft small wide wrap">{reasonOf(r.summary?.reasonCode, r.summary?.failure)}</td>
         <td class="end soft push"><Time at={r.startedAt} absolute /></td>
       </tr>
     {/each}</tbody>

@@ -1,6 +1,7 @@
 <script lang="ts">
   import type { Found } from '../api/types';
   import { textsOf } from '../texts/index.svelte';
+  import Said from './Said.svelte';
   import Time from './Time.svelte';
 
   let { rejections }: { rejections: NonNullable<Found['rejections']> } = $props();
@@ -18,7 +19,7 @@
       <li>
         <span class="soft"><Time at={r.at} absolute /></span>
         <strong>{r.status} {r.code}</strong>
-        {#if r.cause || r.field}<span class="wrap" lang="en">{r.cause || r.field}</span>{/if}
+        {#if r.cause || r.field}<span class="wrap"><Said text={r.cause || r.field} /></span>{/if}
         <span class="mono wrap">{r.route}</span>
         <span class="wrap">{r.caller} {r.tenantId}</span>
         <span class="mono soft wrap">{r.requestId}</span>

@@ -6,6 +6,7 @@
   import * as api from '../api/reconciliations';
   import { count } from '../format';
   import { t } from '../texts/index.svelte';
+  import Said from './Said.svelte';
   import StatementRows from './StatementRows.svelte';
   import Trouble from './Trouble.svelte';
 
@@ -35,7 +36,7 @@
 <div class="preview">
   <button type="button" disabled={busy} onclick={preview}>{t('layout.preview')}</button>
   {#if shown?.problem}<Trouble problem={shown.problem} />{/if}
-  {#if shown?.run?.error}<p class="bad wrap" role="alert">{shown.run.error}</p>{/if}
+  {#if shown?.run?.error}<div class="bad wrap" role="alert"><Said lead="said.bad" text={shown.run.error} /></div>{/if}
   {#if shown?.run?.result?.statement}
     {@const s = shown.run.result.statement}
     <p role="status"><strong>{t('layout.matches', { matched: count(s.matched), rows: count(s.rows) })}</strong> {t(`layout.balances.${verdictOn(shown.run.result)}`)}</p>

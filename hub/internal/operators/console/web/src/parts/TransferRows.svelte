@@ -34,7 +34,7 @@
       <tr class="leads">
         <td class="who">
           <span class="cut">
-            <a data-lead href={to('/payments/' + part(idOf(x)))} aria-label={t('payment.open', { amount: sum, currency: x.currency, payer, payee })}>{name || '–'}</a>
+            <a data-lead href={to('/payments/' + part(idOf(x)), summary?.kind === 'refund' && x.request ? { request: 'true' } : {})} aria-label={t('payment.open', { amount: sum, currency: x.currency, payer, payee })}>{name || '–'}</a>
             {#if name !== number}<span class="soft small">{number}</span>{/if}
           </span>
           <span class="soft small cut">{ledByPayer(x) ? t('payment.to', { name: payee }) : t('payment.from', { name: payer })}</span>
@@ -51,7 +51,7 @@
         <td class="state">
           <Badge kind={x.request ? 'request' : 'payment'} value={shownState(x)} />
           {#if x.hasIncident}<Badge kind="instance" value="INCIDENT" />{/if}
-          {#if summary?.reasonCode}<div class="soft small wrap">{reasonOf(summary.reasonCode)}</div>{/if}
+          {#if summary?.reasonCode}<div class="soft small wrap">{reasonOf(summary.reasonCode, summary.failure)}</div>{/if}
         </td>
         <td class="end soft when"><Time at={x.startedAt} absolute /></td>
       </tr>

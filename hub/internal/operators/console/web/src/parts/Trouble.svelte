@@ -1,17 +1,24 @@
 <script lang="ts">
-  import type { Problem } from '../api/problem';
-  import { t } from '../texts/index.svelte';
+  import { classOf, type Problem } from '../api/problem';
+  import { statementOf } from '../facts';
+  import { type Key, language, t } from '../texts/index.svelte';
+  import Technical from './Technical.svelte';
 
-  let { problem, again }: { problem: Problem; again?: () => void } = $props();
+  /** ifLost says what follows a request without a response. Only the sender knows whether it is repeated. */
+  let { problem, again, ifLost }: { problem: Problem; again?: () => void; ifLost?: Key } = $props();
+  const statement = $derived(problem.fact ? statementOf(problem.fact, classOf(problem.status), problem.message, problem.cure)
+    : { text: problem.message, next: problem.cure, technical: [] });
 </script>
 
 <div class="trouble" role="alert">
   {#if problem.violations.length}
     <p><strong>{t('batch.invalid')}</strong></p>
-    <ul>{#each problem.violations as violation, i (i)}<li>{violation}</li>{/each}</ul>
+    {#if language() === 'en'}<ul>{#each problem.violations as violation, i (i)}<li>{violation}</li>{/each}</ul>
+    {:else}<Technical texts={problem.violations} open />{/if}
   {:else}
-    <p><strong>{problem.message}</strong></p>
-    {#if problem.cure}<p>{problem.cure}</p>{/if}
+    <p><strong>{statement.text}</strong></p>
+    {#if statement.next}<p>{statement.next}{#if ifLost && problem.kind === 'lost'}{' '}{t(ifLost)}{/if}</p>{/if}
+    <Technical texts={statement.technical} />
   {/if}
   {#if again && problem.kind !== 'session'}<button type="button" onclick={again}>{t('again')}</button>{/if}
 </div>

@@ -37,7 +37,8 @@
 
 {#snippet holding(p: MoneyPart, verb: 'whereabouts.has' | 'whereabouts.owes')}
   <span class="what wrap">
-    {t(p.account ? verb : 'whereabouts.owed', { account: p.account ?? '', amount: money(p.amount.amount, p.amount.currency) })}
+    {t(p.account ? verb : 'whereabouts.owed', { account: p.account ?? '', amount: money((p.net ?? p.amount).amount, p.amount.currency) })}
+    {#if p.refundFees}{t('whereabouts.refundFees', { fee: money(p.refundFees.amount, p.refundFees.currency) })}{/if}
     <span class="soft small">{hasComeBack(p) ? t('legs.back.payee') : named('legs.role', p.role)} · {p.tenantId}</span>
   </span>
 {/snippet}
@@ -45,7 +46,7 @@
 <section class="card" aria-label={t('whereabouts')}>
   <header>
     <h2>{t('whereabouts')}</h2>
-    {#if undoable}<ActButton act={undo(id, subject)} done={found.again}>{t('draw.undo')}</ActButton>{/if}
+    {#if undoable}<ActButton act={undo(id, subject, x.currency)} done={found.again}>{t('draw.undo')}</ActButton>{/if}
   </header>
   <Answer of={found} lines={1}>
     {#snippet children({ held, paidOut = [], owed, linked })}

@@ -1,7 +1,8 @@
 <script lang="ts">
   // The engine has a batch from its upload until its retention ends. The operations store has it from its start.
-  import { limitTo } from '../api/access.svelte';
+  import { limitTo, may } from '../api/access.svelte';
   import * as batches from '../api/batches';
+  import { me } from '../api/operator.svelte';
   import * as payhub from '../api/payhub';
   import Decide from '../batch/Decide.svelte';
   import Facts from '../batch/Facts.svelte';
@@ -18,6 +19,9 @@
   let { id }: { id: string } = $props();
   let view = $state({ page: 1, mark: '' });
   const stored = load(async s => (await payhub.batches({ batchId: id }, s)).data.at(0), c => !!(c.transfers || c.actions), 3000);
+  const waiting = load(async s => (await payhub.actions({ state: 'WAITING', target: id }, s)).items, c => !!c.actions, 5000);
+  const request = $derived(waiting.data?.[0]?.action);
+  let leftOut = $state<number[]>([]);
   const started = $derived(stored.data);
   const preview = load(s => batches.preview(id, view, s), c => !!started && !!c.transfers, batches.lookupPollMs, batches.isLookingUp);
   const running = $derived(started && { ...preview.data, ...started, totals: [], rows: [], pages: 0 });
@@ -39,9 +43,12 @@
     {#snippet children(batch)}
       <div class="stack">
         {#if batch.review}<Review {batch} select={mark => { view = { page: 1, mark }; }} />{/if}
-        {#if batch.status === 'HELD'}<Decide {batch} done={preview.again} />{/if}
+        {#if batch.status === 'HELD'}<Decide {batch} waiting={waiting.data ?? []} {leftOut} done={preview.again} />{/if}
         <dl class="card facts"><Facts {batch} /></dl>
-        {#if batch.review}<HeldRows {batch} bind:view />{/if}
+        {#if batch.review}
+          {@const decision = request ? `/api/v1/actions/${request.id}/approve` : `${batches.at(id)}/approve`}
+          <HeldRows {batch} bind:view bind:leftOut requested={request?.leaveOut} mayChoose={request?.by !== me() && may('POST ' + decision, [batch.payerFsp])} />
+        {/if}
       </div>
     {/snippet}
   </Answer>

@@ -8,6 +8,7 @@
   import Answer from '../parts/Answer.svelte';
   import Badge from '../parts/Badge.svelte';
   import BreakActions from '../parts/BreakActions.svelte';
+  import Said from '../parts/Said.svelte';
   import StateOf from '../parts/StateOf.svelte';
   import Time from '../parts/Time.svelte';
   import { part, to } from '../route.svelte';
@@ -27,7 +28,7 @@
         <div>
           <p class="small"><a href={to('/breaks')}>{t('breaks')}</a></p>
           <h1 tabindex="-1">{named('break', b.kind)}</h1>
-          <p class="row"><Badge kind="case" value={c.state} /><span class="soft wrap detail">{c.state === 'CLEARED' ? t('case.CLEARED.means') : b.detail}</span></p>
+          <p class="row"><Badge kind="case" value={c.state} /><span class="soft wrap detail">{#if c.state === 'CLEARED'}{t('case.CLEARED.means')}{:else}<Said text={b.detail} />{/if}</span></p>
         </div>
         <BreakActions cases={[c]} done={() => { found.again(); waiting.again(); }} />
       </header>

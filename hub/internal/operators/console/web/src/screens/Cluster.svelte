@@ -4,6 +4,7 @@
   import { load } from '../load.svelte';
   import Answer from '../parts/Answer.svelte';
   import Empty from '../parts/Empty.svelte';
+  import Said from '../parts/Said.svelte';
   import { to } from '../route.svelte';
   import { t } from '../texts/index.svelte';
 
@@ -20,7 +21,7 @@
       <p class="soft">{t('cluster.release', { version: c.version })}</p>
       <p><a class="button" href={to('/doctor')}>{t('doctor')}</a></p>
       <section class="card health" aria-label={t('cluster.health')}>
-        {#each c.findings as f, i (i)}<p class={f.level}><strong>{f.what}</strong>{#if f.cure}{' '}<span>{f.cure}</span>{/if}</p>{/each}
+        {#each c.findings as f, i (i)}<p class={f.level}><strong><Said lead={`said.${f.level}`} text={f.what} /></strong>{#if f.cure}{' '}<span><Said text={f.cure} /></span>{/if}</p>{/each}
       </section>
       <section class="card"><header><h2>{t('cluster.nodes')}</h2><span class="soft small">{t('cluster.shape', { nodes: c.clusterSize, partitions: c.partitionsCount, copies: c.replicationFactor })}</span></header>
         <div class="scroll"><table>

@@ -9,6 +9,7 @@
   import Badge from '../parts/Badge.svelte';
   import DayItems from '../parts/DayItems.svelte';
   import Empty from '../parts/Empty.svelte';
+  import Said from '../parts/Said.svelte';
   import Time from '../parts/Time.svelte';
   import { part, to } from '../route.svelte';
   import { named, t } from '../texts/index.svelte';
@@ -56,11 +57,11 @@
 
       {#if (d.obstacle && !d.pending) || d.openBreaks || d.withoutStatement.length || d.warnings.length || d.readAt < d.endsAt}
         <ul class="notes" aria-label={t('needs')}>
-          {#if d.obstacle && !d.pending}<li><strong>{t('day.obstacle')}</strong> {d.obstacle}</li>{/if}
+          {#if d.obstacle && !d.pending}<li><strong>{t('day.obstacle')}</strong> <Said text={d.obstacle} /></li>{/if}
           {#if d.openBreaks}<li><a href={to('/breaks', { tenant })}>{t(d.state === 'DRAFT' ? 'day.breaks' : 'day.breaks.then', { n: d.openBreaks })}</a></li>{/if}
           {#each d.withoutStatement as rail (rail)}<li>{t('day.unreconciled', { place: place(rail) })}</li>{/each}
           {#if d.readAt < d.endsAt}<li>{t('day.early')}</li>{/if}
-          {#each d.warnings as warning, i (i)}<li class="wrap">{warning}</li>{/each}
+          {#each d.warnings as warning, i (i)}<li class="wrap"><Said lead="said.wait" text={warning} /></li>{/each}
         </ul>
       {/if}
 
@@ -121,7 +122,7 @@
         <section class="card"><details><summary>{t('day.journal')} <span class="count">{d.journal.length}</span></summary>
           <div class="scroll"><table aria-label={t('day.journal')}>
             <thead><tr><th>{t('accounts.account')}</th><th>{t('day.memo')}</th><th class="end">{t('day.debit')}</th><th class="end">{t('day.credit')}</th></tr></thead>
-            <tbody>{#each d.journal as l, i (i)}<tr><td class="mono">{l.ledgerAccount}</td><td>{l.memo}</td><td class="end">{money(l.debit, l.currency)}</td><td class="end">{money(l.credit, l.currency)}</td></tr>{/each}</tbody>
+            <tbody>{#each d.journal as l, i (i)}<tr><td class="mono">{l.ledgerAccount}</td><td>{l.adjusts ? t('day.memo.adjusts', { date: l.adjusts }) + ' ' : ''}{named('position', l.category ?? '', l.memo)}{l.grant ? ` (${l.grant})` : ''}</td><td class="end">{money(l.debit, l.currency)}</td><td class="end">{money(l.credit, l.currency)}</td></tr>{/each}</tbody>
           </table></div>
         </details></section>
       {/if}

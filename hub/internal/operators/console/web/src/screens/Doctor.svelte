@@ -4,6 +4,7 @@
   import Answer from '../parts/Answer.svelte';
   import Empty from '../parts/Empty.svelte';
   import Expiries from '../parts/Expiries.svelte';
+  import Said from '../parts/Said.svelte';
   import { t } from '../texts/index.svelte';
 
   const found = load(diagnosis, () => false, 60_000);
@@ -18,8 +19,8 @@
         {#each d.findings as f, i (i)}
           <div class="finding" class:severe={f.level === 'error'}>
             <p class="soft small">{t(`doctor.${f.level}`)}, <code>{f.check}</code></p>
-            <p class="wrap"><strong>{f.problem}</strong></p>
-            <p class="wrap">{f.fix}</p>
+            <p class="wrap"><strong><Said text={f.problem} /></strong></p>
+            <p class="wrap"><Said text={f.fix} /></p>
           </div>
         {:else}
           <Empty title={t('doctor.none')} />

@@ -8,6 +8,7 @@
   import Answer from '../parts/Answer.svelte';
   import Empty from '../parts/Empty.svelte';
   import More from '../parts/More.svelte';
+  import Said from '../parts/Said.svelte';
   import Time from '../parts/Time.svelte';
   import { rows } from '../rows';
   import { filter, route, to } from '../route.svelte';
@@ -32,7 +33,7 @@
             {#each page.items as i (i.incidentKey)}
               <tr class="leads">
                 <td><a data-lead href={to('/instances/' + i.processInstanceKey)}>{words(i.elementId)}</a><div class="soft small">{words(i.processDefinitionId)}</div></td>
-                <td class="wide wrap">{i.errorMessage}<div class="soft small">{i.errorType}</div></td>
+                <td class="wide wrap"><Said text={i.errorMessage} /><div class="soft small">{i.errorType}</div></td>
                 <td class="end soft"><Time at={i.createdAt} /></td>
                 <td class="end push">{#if !i.resolvedAt}<ActButton act={resolve(i)} done={list.again}>{t('act.incident')}</ActButton>{#if page.items.some(x => x !== i && alike(x, i))}<ActButton act={resolveAlike(i)} done={list.again}>{t('act.alike')}</ActButton>{/if}{/if}</td>
               </tr>

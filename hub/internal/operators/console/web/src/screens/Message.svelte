@@ -9,6 +9,7 @@
   import Answer from '../parts/Answer.svelte';
   import Badge from '../parts/Badge.svelte';
   import Id from '../parts/Id.svelte';
+  import Said from '../parts/Said.svelte';
   import Technical from '../parts/Technical.svelte';
   import Time from '../parts/Time.svelte';
   import { exceptionOf } from '../reasons';
@@ -56,7 +57,7 @@
           </dl>
         </section>
         <section class="card"><details class="technical"><summary>{t('message.steps')}</summary>
-          <ol>{#each m.status.steps ?? [] as s, i (i)}<li><span class="soft small"><Time at={s.at} /></span><span class="wrap">{s.what}: {s.got}{#if s.by}{' '}({s.by}{s.note ? ': ' + s.note : ''}){/if}</span></li>{/each}</ol>
+          <ol>{#each m.status.steps ?? [] as s, i (i)}<li><span class="soft small"><Time at={s.at} /></span><span class="wrap"><Said text={`${s.what}: ${s.got}`} />{#if s.by}{' '}({s.by}{s.note ? ': ' + s.note : ''}){/if}</span></li>{/each}</ol>
         </details></section>
       </div>
       {#if m.message?.raw}

@@ -1,6 +1,7 @@
 <script lang="ts">
   // A payment through /v1. It stops at its quote, so the user sees the payee's name and the fee before any money moves.
   import { once } from '../act/once';
+  import { readAmount } from '../amounts';
   import { demo } from '../api/demo.svelte';
   import { tenants } from '../api/finance';
   import { type Problem, problemOf } from '../api/problem';
@@ -13,7 +14,7 @@
   import Badge from '../parts/Badge.svelte';
   import Technical from '../parts/Technical.svelte';
   import Trouble from '../parts/Trouble.svelte';
-  import { reasonOf } from '../reasons';
+  import { adviceOf, reasonOf } from '../reasons';
   import { part, to } from '../route.svelte';
   import { t } from '../texts/index.svelte';
   import { say } from '../texts/pay';
@@ -23,16 +24,18 @@
   $effect(() => { if (demo.status && !form.tenant) Object.assign(form, suggested); });
   $effect(() => { if (!form.tenant && known.data?.length === 1) form.tenant = known.data[0].id; });
 
+  const sides = { from: 'payer', to: 'payee' } as const;
   let round = $state(0);
   let payment = $state.raw<v1.Payment>();
   let problem = $state.raw<Problem>();
   let busy = $state(false);
   let copied = $state('');
 
+  const amount = $derived(readAmount(form.amount, form.currency.trim()));
   const order: v1.Order = $derived({
     from: { type: form.fromType, id: form.from.trim() },
     to: { type: form.toType, id: form.to.trim(), institution: form.institution.trim() || undefined },
-    amount: form.amount.trim(), currency: form.currency.trim().toUpperCase(), description: form.description.trim() || undefined, confirm: true,
+    amount: amount.value ?? '', currency: form.currency.trim().toUpperCase(), description: form.description.trim() || undefined, confirm: true,
   });
   /** An unchanged order keeps its key, so that a repeat after a lost response creates no second payment. */
   const key = $derived.by(() => { void [order, form.tenant, round]; return once(); });
@@ -58,7 +61,7 @@
   }
   function review(e: SubmitEvent) {
     e.preventDefault();
-    if (!busy) void send(() => v1.create(form.tenant, key, order));
+    if (!busy && amount.value) void send(() => v1.create(form.tenant, key, order));
   }
   function startOver() {
     if (payment?.state !== 'ABORTED') form.amount = '';
@@ -113,7 +116,10 @@
           {/if}
           {#if quote}<dt>{say('total')}</dt><dd><strong>{money(quote.total.amount, quote.total.currency)}</strong></dd>{/if}
         </dl>
-        {#if payment.failure}<div><p class="wrap wait">{reasonOf(payment.failure.code)}</p><Technical texts={[payment.failure.message]} /></div>{/if}
+        {#if payment.failure}
+          {@const { code, party: side, message } = payment.failure}
+          <div><p class="wrap wait">{reasonOf(code, { side: side && sides[side] })}</p><p>{adviceOf(code)}</p><Technical texts={[message]} /></div>
+        {/if}
         {@render trouble()}
         <div class="row">
           {#if quote}
@@ -138,6 +144,7 @@
           <label><span>{t('payments.currency')}</span><input type="text" required maxlength="3" autocomplete="off" bind:value={form.currency} /></label>
           <label><span>{t('payment.amount')}</span><input type="text" required inputmode="decimal" autocomplete="off" bind:value={form.amount} /></label>
         </div>
+        {#if amount.problem}<p class="bad wrap" role="alert">{amount.problem}</p>{/if}
         <label><span>{say('description')}</span><input type="text" maxlength="140" autocomplete="off" bind:value={form.description} /></label>
         {@render trouble()}
         {#if problem?.kind === 'lost' || problem?.kind === 'failed'}<p class="soft">{say('unknown')}</p>{/if}

@@ -20,14 +20,15 @@
   import PaymentWaits from '../parts/PaymentWaits.svelte';
   import Refunds from '../parts/Refunds.svelte';
   import Returns from '../parts/Returns.svelte';
+  import Said from '../parts/Said.svelte';
   import SuspenseActions from '../parts/SuspenseActions.svelte';
   import SuspenseExits from '../parts/SuspenseExits.svelte';
   import Technical from '../parts/Technical.svelte';
   import Time from '../parts/Time.svelte';
   import Trouble from '../parts/Trouble.svelte';
   import Whereabouts from '../parts/Whereabouts.svelte';
-  import { reasonOf } from '../reasons';
-  import { part, to } from '../route.svelte';
+  import { adviceOf, reasonOf } from '../reasons';
+  import { go, part, route, to } from '../route.svelte';
   import { named, t } from '../texts/index.svelte';
 
   let { id }: { id: string } = $props();
@@ -45,6 +46,11 @@
     return states.includes('IN_DOUBT') ? 'IN_DOUBT' : states.includes('RECEIVED') || states.includes('RESERVED') ? 'PENDING' : '';
   });
   const tenants = limitTo(() => [payment.data?.tenantId, payment.data?.payeeTenantId]);
+  // The id of a refund names its request. The payment that moves its money has the parties and the outcome.
+  const refundsPayment = $derived(payment.data?.request && payment.data.details?.summary?.kind === 'refund' && !route.query.has('request')
+    ? payment.data.details.transferId : undefined);
+  const found = load(async s => refundsPayment && payhub.transfer(refundsPayment, s), c => !!c.transfers, 1000, () => !!refundsPayment);
+  $effect(() => { if (found.data) go(to('/payments/' + part(found.data.transactionId)), true); });
   let picked = $state('');
 
   const open = (x: TransferDetail) => x.incidents.filter(i => !i.resolvedAt);
@@ -65,7 +71,7 @@
       <header class="head">
         <div>
           <p class="small"><a href={to('/payments')}>{t('payments')}</a></p>
-          <h1 tabindex="-1">{amount(x.amount, x.currency)} {x.currency} <span class="soft">{t('payment.from.to', { payer: nameOf(x, 'payer'), payee: nameOf(x, 'payee') })}</span></h1>
+          <h1 tabindex="-1">{amount(x.amount, x.currency)} {x.currency} <span class="soft">{x.payer && x.payee ? t('payment.from.to', { payer: nameOf(x, 'payer'), payee: nameOf(x, 'payee') }) : named('kind', summary?.kind ?? '')}</span></h1>
           <p class="row"><Badge kind={kind(x)} value={shownState(x)} />{#if refunding}<Badge kind="refund" value={refunding} />{/if}
             <span class="soft">{record.data?.refunded && !x.details?.returns ? t('refunds.total', { amount: `${amount(record.data.refunded, x.currency)} ${x.currency}` }) : named(kind(x), `${shownState(x)}.means`)}</span></p>
         </div>
@@ -82,9 +88,9 @@
         <section class="why" class:stuck={open(x).length} aria-label={t('payment.why')}>
           <h2>{open(x).length ? t('payment.why.stuck') : t('payment.why')}</h2>
           {#each open(x) as i (i.incidentKey)}
-            <p class="stop"><span class="wrap"><strong>{words(i.elementId)}</strong>: {i.errorMessage} <span class="soft">(<Time at={i.createdAt} />)</span></span><ActButton act={resolve(i)} done={payment.again}>{t('act.incident')}</ActButton></p>
-          {:else}<p class="wrap">{reasonOf(summary?.reasonCode || 'OTHER')}</p>{/each}
-          {#if open(x).length}<p class="soft">{t('payment.why.retry')}</p>{:else if !x.late}<p class="soft">{named('advice', summary?.reasonCode ?? '', '')}</p>{/if}
+            <p class="stop"><span class="wrap"><strong>{words(i.elementId)}</strong>: <Said text={i.errorMessage} /> <span class="soft">(<Time at={i.createdAt} />)</span></span><ActButton act={resolve(i)} done={payment.again}>{t('act.incident')}</ActButton></p>
+          {:else}<p class="wrap">{reasonOf(summary?.reasonCode || 'OTHER', summary?.failure)}</p>{/each}
+          {#if open(x).length}<p class="soft">{t('payment.why.retry')}</p>{:else if !x.late}<p>{adviceOf(summary?.reasonCode ?? '')}</p>{/if}
           {#if summary?.duplicateOf}<p><a href={to('/payments/' + part(summary.duplicateOf))}>{t('payment.duplicateOf')}</a></p>{/if}
           <Technical texts={[x.reason]} />
         </section>
@@ -111,6 +117,7 @@
               <dd class="wrap">
                 {summary?.[`${side}Name`] ?? ''} <span class="soft" class:whole={isPhone(party(x[side]))}>{party(x[side])}</span>
                 {#if x.details?.[side].name && x.details[side].name !== nameOf(x, side)}<div class="soft">{t('suspense.typed')} “{x.details[side].name}”</div>{/if}
+                {#if side === 'payee' && summary?.holder}<div class="wait">{t('payment.holder', { name: summary.holder })}</div>{/if}
               </dd>
             {/each}
             {#if x.details?.note}<dt>{t('payment.note')}</dt><dd class="wrap">{x.details.note}</dd>{/if}

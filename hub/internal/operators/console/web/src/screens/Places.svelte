@@ -9,6 +9,7 @@
   import Answer from '../parts/Answer.svelte';
   import Badge from '../parts/Badge.svelte';
   import Menu from '../parts/Menu.svelte';
+  import Said from '../parts/Said.svelte';
   import Submissions from '../parts/Submissions.svelte';
   import Time from '../parts/Time.svelte';
   import Trouble from '../parts/Trouble.svelte';
@@ -49,7 +50,7 @@
               <td class="wide wrap state">
                 <Badge kind="rail" value={stateOf(p)} />
                 {#if r?.pause}<div class="soft small">{r.pause.by ? `${r.pause.by}: ` : ''}{r.pause.reason}</div>{/if}
-                {#if p.lastError}<div class="soft small">{p.lastError}{#if p.lastErrorAt}{' '}(<Time at={p.lastErrorAt} />){/if}</div>{/if}
+                {#if p.lastError}<div class="soft small"><Said text={p.lastError} />{#if p.lastErrorAt}{' '}(<Time at={p.lastErrorAt} />){/if}</div>{/if}
               </td>
               <td class="end" data-label={t('places.backlog')}>
                 {p.partial ? '≥ ' : ''}{count(p.backlog)}

@@ -3,7 +3,7 @@
   import * as payhub from '../api/payhub';
   import Diagram from '../flow/Diagram.svelte';
   import type { Model, Sign } from '../flow/viewer';
-  import { count, words } from '../format';
+  import { count, stepName, words } from '../format';
   import { load } from '../load.svelte';
   import Answer from '../parts/Answer.svelte';
   import Badge from '../parts/Badge.svelte';
@@ -37,7 +37,7 @@
     <div class="stack">
       <header class="head"><div>
         <p class="small"><a href={to('/processes')}>{t('processes')}</a></p>
-        <h1 tabindex="-1">{d.name || words(d.processDefinitionId)}</h1>
+        <h1 tabindex="-1">{stepName(d.name ?? '') || words(d.processDefinitionId)}</h1>
         <p class="row soft"><span class="mono">{d.processDefinitionId}</span>
           {#each versions.data?.items ?? [] as v (v.processDefinitionKey)}<a href={to('/processes/' + v.processDefinitionKey)} aria-current={v.processDefinitionKey === id ? 'page' : undefined}>{t('process.version')} {v.version}</a>{/each}
           <span>{t('process.deployed')} <Time at={d.deployedAt} /></span></p>
@@ -46,7 +46,7 @@
           <a class="button" href={payhub.modelAddress(id)} download="{d.processDefinitionId}.bpmn">{t('process.download')}</a>
         </div>
       </header>
-      <section class="card picture"><Diagram definition={id} process={d.processDefinitionId} {marks} {signs} label={t('process.label', { name: d.name || d.processDefinitionId })} ready={m => { model = m; }} reveal={busiest} /></section>
+      <section class="card picture"><Diagram definition={id} process={d.processDefinitionId} {marks} {signs} label={t('process.label', { name: stepName(d.name || d.processDefinitionId) })} ready={m => { model = m; }} reveal={busiest} /></section>
       <p class="soft small">{t('process.legend')}</p>
       <Versions flow={d.processDefinitionId} />
       <section class="card"><header><h2>{t('process.running')}</h2></header>

@@ -1,7 +1,7 @@
 <script lang="ts">
   import * as payhub from '../api/payhub';
   import type { Definition } from '../api/types';
-  import { count } from '../format';
+  import { count, stepName } from '../format';
   import { load } from '../load.svelte';
   import Answer from '../parts/Answer.svelte';
   import Empty from '../parts/Empty.svelte';
@@ -24,7 +24,7 @@
       <thead><tr><th>{t('process.name')}</th><th>{t('process.id')}</th><th class="end">{t('process.version')}</th><th class="end">{t('process.active')}</th><th class="end">{t('process.incidents')}</th><th class="end">{t('process.deployed')}</th></tr></thead>
       <tbody>{#each definitions as d (d.processDefinitionKey)}
         <tr class="leads">
-          <td class="wide"><a data-lead href={to('/processes/' + d.processDefinitionKey)}>{d.name || d.processDefinitionId}</a></td>
+          <td class="wide"><a data-lead href={to('/processes/' + d.processDefinitionKey)}>{stepName(d.name || d.processDefinitionId)}</a></td>
           <td class="mono soft wrap">{d.processDefinitionId}</td>
           <td class="end"><span class="fold">{t('process.version')}</span>{d.version}</td>
           <td class="end">{#if d.active}<span class="fold">{t('process.active')}</span>{count(d.active)}{/if}</td>
@@ -39,7 +39,7 @@
 <div class="row"><h1 tabindex="-1">{t('processes')}</h1><input type="search" bind:value={wanted} placeholder={t('processes.filter')} aria-label={t('processes.filter')} /><Deploy done={list.again} /></div>
 <Answer of={list}>
   {#snippet children(page)}
-    {@const all = page.items.filter(d => fits(`${d.name} ${d.processDefinitionId}`)).sort((a, b) => b.incidents - a.incidents || b.active - a.active || a.processDefinitionId.localeCompare(b.processDefinitionId))}
+    {@const all = page.items.filter(d => fits(`${stepName(d.name ?? '')} ${d.processDefinitionId}`)).sort((a, b) => b.incidents - a.incidents || b.active - a.active || a.processDefinitionId.localeCompare(b.processDefinitionId))}
     {@const internal = all.filter(d => internalFlows.has(d.processDefinitionId))}
     <div class="stack">
       <section class="card"><header><h2>{t('processes.business')}</h2></header>{@render table(all.filter(d => !internal.includes(d)), t('processes.business'))}</section>

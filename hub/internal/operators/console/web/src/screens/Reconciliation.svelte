@@ -10,6 +10,7 @@
   import Answer from '../parts/Answer.svelte';
   import Badge from '../parts/Badge.svelte';
   import More from '../parts/More.svelte';
+  import Said from '../parts/Said.svelte';
   import StatementHold from '../parts/StatementHold.svelte';
   import StatementRows from '../parts/StatementRows.svelte';
   import Time from '../parts/Time.svelte';
@@ -44,7 +45,7 @@
         {/if}
       </header>
       {#if r.held}<StatementHold run={r} requested={pending} done={actions.again} />
-      {:else if r.error}<p class="card pad bad wrap" role="alert">{r.error}</p>{/if}
+      {:else if r.error}<div class="card pad bad wrap" role="alert"><Said lead="said.bad" text={r.error} /></div>{/if}
       {#if r.withdrawn}<p class="card pad wait">{t('statement.withdrawn')}</p>{/if}
       {#if r.result && !r.statement}
         {#each r.withdraws ?? [] as earlier (earlier)}<p class="card pad"><a href={to('/reconciliations/' + part(earlier))}>{t('statement.withdrawal')}</a></p>{/each}
@@ -52,7 +53,7 @@
       {#if actions.data?.items.length}<section class="card"><header><h2>{t('statement.actions')}</h2></header><ActionRows actions={actions.data.items} /></section>{/if}
       {#if r.result}
         {#if r.result.statement?.newAccounts && !r.withdrawn}<p class="card pad wait wrap">{t('statement.new', { account: r.result.statement.newAccounts.join(', ') })}</p>{/if}
-        {#each r.result.warnings as warning, i (i)}<p class="card pad wait wrap">{warning}</p>{/each}
+        {#each r.result.warnings as warning, i (i)}<div class="card pad wait wrap"><Said lead="said.wait" text={warning} /></div>{/each}
         {#if r.result.uncovered}<p class="card pad">{t('rows.uncovered', { n: r.result.uncovered })}</p>{/if}
         {#if r.result.carried || r.result.cleared}<p class="card pad">{t('run.carried', { payments: count(r.result.carried ?? 0), breaks: count(r.result.cleared ?? 0) })}</p>{/if}
         {#if r.result.statement}
@@ -81,7 +82,7 @@
                 <tbody>
                   {#each page.items as b (b.number)}
                     <tr>
-                      <td class="wide"><strong>{named('break', b.kind)}</strong><br /><span class="soft small wrap">{b.detail}</span></td>
+                      <td class="wide"><strong>{named('break', b.kind)}</strong><br /><span class="soft small wrap"><Said text={b.detail} /></span></td>
                       <td class="wide wrap">{b.item?.descriptionText ?? ''}<div class="mono small">{#if b.processInstanceKey}<a href={to('/payments/' + part(b.transactionId))}>{b.transactionId}</a>{:else}{b.transactionId}{/if}</div></td>
                       <td class="end" data-label={t('break.hub')}>{money(b.amount, b.currency)}</td>
                       <td class="end" data-label={b.foundAmount && t('break.found')}>{money(b.foundAmount, b.foundCurrency)}{#if b.item?.direction}<div class="soft small">{t(`item.${b.item.direction}`)}</div>{/if}</td>

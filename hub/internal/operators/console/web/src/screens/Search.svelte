@@ -1,4 +1,5 @@
 <script lang="ts">
+  import { readAmount } from '../amounts';
   import * as payhub from '../api/payhub';
   import type { Found } from '../api/types';
   import { idOf, words } from '../format';
@@ -7,12 +8,19 @@
   import Badge from '../parts/Badge.svelte';
   import Empty from '../parts/Empty.svelte';
   import Rejections from '../parts/Rejections.svelte';
+  import Said from '../parts/Said.svelte';
   import TransferRows from '../parts/TransferRows.svelte';
   import { go, part, route, to } from '../route.svelte';
   import { t } from '../texts/index.svelte';
 
   const text = $derived(route.query.get('q') ?? '');
-  const found = load(s => payhub.search(text, s));
+  /** The server reads an amount only in its English form. Any other text, such as a phone number with spaces, is sent as it is. */
+  function forServer(typed: string): string {
+    const [, number, currency] = /^([\d\s]+,\d+|[\d\s]+(?= [A-Z]{3}$))(?: ([A-Z]{3}))?$/.exec(typed) ?? [];
+    const value = number && readAmount(number, currency).value;
+    return value ? `${value} ${currency ?? ''}`.trim() : typed;
+  }
+  const found = load(s => payhub.search(forServer(text), s));
 
   const size = (f: Found) => f.transfers.length + f.transactionRequests.length + f.instances.length + f.incidents.length + f.inbound.length + (f.others?.length ?? 0)
     + (f.rejections?.length ?? 0);
@@ -46,7 +54,7 @@
       {#if f.transactionRequests.length}<section class="card"><header><h2>{t('requests')}</h2></header><TransferRows transfers={f.transactionRequests} label={t('requests')} /></section>{/if}
       {#if f.rejections}<Rejections rejections={f.rejections} />{/if}
       {#if f.inbound.length}<section class="card"><header><h2>{t('inbox')}</h2></header><ul>{#each f.inbound as m (m.processInstanceKey)}<li><Badge kind="inbox" value={m.outcome} /><a href={to('/inbox/' + part(m.key))}>{m.name}</a><span class="soft">{m.source}</span></li>{/each}</ul></section>{/if}
-      {#if f.incidents.length}<section class="card"><header><h2>{t('incidents')}</h2></header><ul>{#each f.incidents as i (i.incidentKey)}<li><a href={to('/instances/' + i.processInstanceKey)}>{words(i.elementId)}</a><span class="soft wrap">{i.errorMessage}</span></li>{/each}</ul></section>{/if}
+      {#if f.incidents.length}<section class="card"><header><h2>{t('incidents')}</h2></header><ul>{#each f.incidents as i (i.incidentKey)}<li><a href={to('/instances/' + i.processInstanceKey)}>{words(i.elementId)}</a><span class="soft wrap"><Said text={i.errorMessage} /></span></li>{/each}</ul></section>{/if}
       {#if f.instances.length}<section class="card"><header><h2>{t('search.instances')}</h2></header><ul>{#each f.instances as i (i.processInstanceKey)}<li><Badge kind="instance" value={i.hasIncident ? 'INCIDENT' : i.state} /><a href={to('/instances/' + i.processInstanceKey)}>{words(i.processDefinitionId)}</a><span class="mono soft">{i.processInstanceKey}</span></li>{/each}</ul></section>{/if}
     </div>
   {/snippet}

@@ -11,6 +11,7 @@
   import Answer from '../parts/Answer.svelte';
   import Badge from '../parts/Badge.svelte';
   import More from '../parts/More.svelte';
+  import Said from '../parts/Said.svelte';
   import Trouble from '../parts/Trouble.svelte';
   import { part, route, to } from '../route.svelte';
   import { named, t } from '../texts/index.svelte';
@@ -38,7 +39,7 @@
       <header>
         <p class="small"><a href={to('/places')}>{t('places')}</a></p>
         <h1 tabindex="-1" class="wrap">{t('submission')} {s.id}</h1>
-        <p class="row"><Badge kind="submission" value={s.state} /><span class="soft wrap">{s.reason ?? ''}</span></p>
+        <p class="row"><Badge kind="submission" value={s.state} /><span class="soft wrap"><Said text={s.reason} /></span></p>
       </header>
       <div class="row">
         {#if s.state === 'GATHERING'}<ActButton act={seal(s)} done={found.again}>{t('submission.seal')}</ActButton>{/if}
@@ -73,7 +74,7 @@
               <tr>
                 <td class="wide wrap"><a href={to('/payments/' + part(m.transactionId))}>{m.payee.partyIdentifier} {m.payeeName ?? ''}</a></td>
                 <td class="end">{money(m.amount.amount, m.amount.currency)}</td>
-                <td class="wrap">{named('progress', m.state ?? '')} <span class="soft small">{m.state === 'rejected' ? m.reason : ''}</span></td>
+                <td class="wrap">{named('progress', m.state ?? '')} <span class="soft small">{#if m.state === 'rejected'}<Said text={m.reason} />{/if}</span></td>
               </tr>
             {/each}
           </tbody>

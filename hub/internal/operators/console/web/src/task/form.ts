@@ -8,7 +8,9 @@ function parsed(value: string): unknown {
 }
 
 export async function render(container: HTMLElement, schema: string, variables: TaskVariable[]) {
-  const form = new Form({ container });
+  // A debounced field reports its value late, and the form then renders the next field again without what was typed there.
+  // The option is missing from the library's types.
+  const form = new Form({ container, ...{ debounce: false } });
   // A text component is Markdown with variables filled in. Escaping keeps a variable's HTML from becoming part of the page.
   const markdown = form.get('markdownRenderer') as { render(text: string): string };
   const toHTML = markdown.render.bind(markdown);

@@ -1,5 +1,6 @@
 // English texts. {names} are placeholders, and a key that ends in .one is the singular.
 import { clerkEn } from './clerk';
+import { factsEn } from './facts';
 import { payrollEn } from './payroll';
 import { railsEn } from './rails';
 import { reasonsEn } from './reasons';
@@ -11,6 +12,7 @@ import { workEn } from './work';
 export const en = {
   ...clerkEn,
   ...reasonsEn,
+  ...factsEn,
   ...payrollEn,
   ...railsEn,
   ...statementsEn,
@@ -48,7 +50,13 @@ export const en = {
   'unit.days': 'd',
 
   'problem.lost': 'payhub is not responding.',
-  'problem.lost.cure': 'Check your connection or contact your administrator. This page retries automatically.',
+  'problem.lost.cure': 'Check your connection or contact your administrator.',
+  'problem.lost.retries': 'This page retries automatically.',
+  'problem.lost.repeat': 'It is not known whether the request has arrived. Send it again: it is carried out at most once.',
+  'problem.lost.check': 'It is not known whether the request has arrived. Check that before you send it again.',
+  'amount.ambiguous': '“{typed}” could mean {small} or {large}. Enter one of these.',
+  'amount.decimals': '“{typed}” has more decimals than the currency.',
+  'amount.malformed': '“{typed}” is not an amount such as {example}.',
   'problem.session': 'You are not signed in.',
   'problem.session.cure': 'Sign in to continue.',
   'problem.status': 'The request failed with HTTP status {status}.',
@@ -107,7 +115,7 @@ export const en = {
   'payments.currency': 'Currency',
   'payments.tenant': 'Tenant',
   'payments.reference': 'ID or reference',
-  'payments.error': 'Error',
+  'payments.error': 'Reason',
   'payments.from': 'From ({zone})',
   'payments.to': 'Before ({zone})',
   'payments.none': 'No payments match these filters.',
@@ -155,6 +163,7 @@ export const en = {
   'payment.amount': 'Amount',
   'payment.payer': 'Payer',
   'payment.payee': 'Payee',
+  'payment.holder': 'Account holder: {name}',
   'payment.reason': 'Reason',
   'payment.started': 'Started',
   'payment.open': 'Payment of {amount} {currency} from {payer} to {payee}',
@@ -559,6 +568,7 @@ export const en = {
   'act.refund.title': 'Refund the payment',
   'act.refund.amount': 'Amount',
   'act.refund.hint': 'A payment can have several refunds, up to the amount paid.',
+  'act.refund.fees': 'Also return the payment’s fees',
   'act.refund.show': 'View refund',
   'act.cancel': 'Stop the flow',
   'act.cancel.title': 'Stop the flow?',
@@ -819,6 +829,7 @@ export const en = {
   'day.quiet': 'No money moved on this day.',
   'day.journal': 'Journal for the general ledger',
   'day.memo': 'Description',
+  'day.memo.adjusts': 'Adjustment of {date}:',
   'day.debit': 'Debit',
   'day.credit': 'Credit',
   'position.opening': 'Opening position',
@@ -832,6 +843,7 @@ export const en = {
   'position.suspense': 'Suspense',
   'position.transfers': 'Top-ups, sweeps and interest',
   'position.adjustments': 'Adjustments and write-offs',
+  'position.write-offs': 'Write-offs',
   'position.closing': 'Closing position',
   'position.inFlight': 'Open items: payments in flight',
   'position.statement': 'Balance on the statement',

@@ -1,10 +1,12 @@
 // French texts. The type makes the build fail if a key of the English catalogue is missing.
 import type { Texts } from './index.svelte';
 import { clerkFr } from './fr/clerk';
+import { factsFr } from './fr/facts';
 import { payrollFr } from './fr/payroll';
 import { railsFr } from './fr/rails';
 import { reasonsFr } from './fr/reasons';
 import { statementsFr } from './fr/statements';
+import { stepsFr } from './fr/steps';
 import { correctionsFr } from './fr/corrections';
 import { timelineFr } from './fr/timeline';
 import { workFr } from './fr/work';
@@ -12,6 +14,8 @@ import { workFr } from './fr/work';
 export const fr: Texts = {
   ...clerkFr,
   ...reasonsFr,
+  ...factsFr,
+  ...stepsFr,
   ...payrollFr,
   ...railsFr,
   ...statementsFr,
@@ -49,7 +53,13 @@ export const fr: Texts = {
   'unit.days': 'j',
 
   'problem.lost': 'payhub ne répond pas.',
-  'problem.lost.cure': 'Vérifiez votre connexion ou contactez votre administrateur. La page réessaie automatiquement.',
+  'problem.lost.cure': 'Vérifiez votre connexion ou contactez votre administrateur.',
+  'problem.lost.retries': 'La page réessaie automatiquement.',
+  'problem.lost.repeat': 'On ne sait pas si la demande est arrivée. Renvoyez-la : elle ne sera exécutée qu’une fois.',
+  'problem.lost.check': 'On ne sait pas si la demande est arrivée. Vérifiez-le avant de la renvoyer.',
+  'amount.ambiguous': '« {typed} » peut signifier {small} ou {large}. Saisissez l’un des deux.',
+  'amount.decimals': '« {typed} » a plus de décimales que la devise.',
+  'amount.malformed': '« {typed} » n’est pas un montant tel que {example}.',
   'problem.session': 'Vous n’êtes pas connecté.',
   'problem.session.cure': 'Connectez-vous pour continuer.',
   'problem.status': 'La requête a échoué avec le code HTTP {status}.',
@@ -108,7 +118,7 @@ export const fr: Texts = {
   'payments.currency': 'Devise',
   'payments.tenant': 'Établissement',
   'payments.reference': 'ID ou référence',
-  'payments.error': 'Erreur',
+  'payments.error': 'Motif',
   'payments.from': 'À partir du ({zone})',
   'payments.to': 'Avant le ({zone})',
   'payments.none': 'Aucun paiement ne correspond à ces filtres.',
@@ -156,6 +166,7 @@ export const fr: Texts = {
   'payment.amount': 'Montant',
   'payment.payer': 'Payeur',
   'payment.payee': 'Bénéficiaire',
+  'payment.holder': 'Titulaire du compte : {name}',
   'payment.reason': 'Motif',
   'payment.started': 'Début',
   'payment.open': 'Paiement de {amount} {currency} de {payer} à {payee}',
@@ -560,6 +571,7 @@ export const fr: Texts = {
   'act.refund.title': 'Rembourser le paiement',
   'act.refund.amount': 'Montant',
   'act.refund.hint': 'Un paiement peut avoir plusieurs remboursements, dans la limite du montant payé.',
+  'act.refund.fees': 'Rendre aussi les frais du paiement',
   'act.refund.show': 'Voir le remboursement',
   'act.cancel': 'Arrêter le flux',
   'act.cancel.title': 'Arrêter le flux ?',
@@ -820,6 +832,7 @@ export const fr: Texts = {
   'day.quiet': 'Aucun mouvement de fonds ce jour-là.',
   'day.journal': 'Journal pour le grand livre',
   'day.memo': 'Libellé',
+  'day.memo.adjusts': 'Ajustement du {date} :',
   'day.debit': 'Débit',
   'day.credit': 'Crédit',
   'position.opening': 'Position d’ouverture',
@@ -833,6 +846,7 @@ export const fr: Texts = {
   'position.suspense': 'Compte d’attente',
   'position.transfers': 'Virements et intérêts',
   'position.adjustments': 'Ajustements, pertes et profits',
+  'position.write-offs': 'Pertes et profits',
   'position.closing': 'Position de clôture',
   'position.inFlight': 'Opérations en suspens : paiements en cours',
   'position.statement': 'Solde du relevé',

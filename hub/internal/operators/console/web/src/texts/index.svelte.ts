@@ -63,3 +63,7 @@ export function firstComplete(keys: string[], values: Record<string, string | un
   const isComplete = (text?: string) => !!text && [...text.matchAll(/\{(\w+)\}/g)].every(([, name]) => values[name]);
   return filled(keys.map(key => catalogue[key as Key]).find(isComplete) ?? '', values as Record<string, string>);
 }
+
+/** The texts whose keys have a prefix, each with the rest of its key. */
+export const textsUnder = (prefix: string): [string, string][] =>
+  Object.entries(catalogue).filter(([key]) => key.startsWith(prefix + '.')).map(([key, text]) => [key.slice(prefix.length + 1), text]);

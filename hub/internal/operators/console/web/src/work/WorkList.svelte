@@ -10,6 +10,7 @@
   import Answer from '../parts/Answer.svelte';
   import Menu from '../parts/Menu.svelte';
   import More from '../parts/More.svelte';
+  import Said from '../parts/Said.svelte';
   import Time from '../parts/Time.svelte';
   import Trouble from '../parts/Trouble.svelte';
   import { filter, route, to } from '../route.svelte';
@@ -58,7 +59,7 @@
       {#each kinds as name (name)}<option value={name}>{choiceOf(name)}</option>{/each}
     </select>
   </header>
-  {#each findings as f, i (i)}<p class="finding {f.level}"><strong>{f.what}</strong> {f.cure ?? ''} <a href={to('/cluster')}>{t('cluster')}</a></p>{/each}
+  {#each findings as f, i (i)}<p class="finding {f.level}"><strong><Said lead={`said.${f.level}`} text={f.what} /></strong> <Said text={f.cure} /> <a href={to('/cluster')}>{t('cluster')}</a></p>{/each}
   {#if problem}<Trouble {problem} />{/if}
   <Answer of={list} lines={2}>
     {#snippet children({ items, unreadable, next })}

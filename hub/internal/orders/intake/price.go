@@ -1,0 +1,116 @@
+package intake
+
+import (
+	"context"
+
+	"github.com/payhub/payhub/adapters/ams"
+	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
+	"github.com/payhub/payhub/hub/internal/rules/hooks"
+	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/platform/transient"
+)
+
+// Price is the fee that the payer's tenant would charge for a payment now.
+type Price struct {
+	// Fee is zero if there is none. Account gets it.
+	Fee     money.Amount
+	Account string
+	// ByPayee is true if the fee is taken from the payee's credit.
+	ByPayee bool
+	// IsBound is true if the fee cannot be known before the payment runs. Fee is then the most that the hub admits.
+	IsBound bool
+}
+
+// Pricer prices payments that have not started, by the bindings and the hooks that their starts would use.
+type Pricer struct {
+	Orders *Service
+	// Evaluate is nil to get the bound of each fee that a decision sets, without its evaluation.
+	Evaluate hooks.Evaluate
+	Payer    hooks.Payer
+}
+
+// Row prices a row of a batch.
+func (p Pricer) Row(ctx context.Context, tenantID string, order contract.BatchOrder, row contract.BatchRow) (Price, error) {
+	r, err := p.Orders.routeRow(tenantID, order, row)
+	if err != nil {
+		return Price{}, err
+	}
+	if p.Evaluate != nil { // A tariff may depend on the rail. A row without a route fails, and so costs no more than this.
+		if err := p.Orders.Engine.FinishRoute(ctx, &r); transient.Is(err) {
+			return Price{}, err
+		}
+	}
+	return p.price(ctx, r.Once.ProcessID, withDetails(r))
+}
+
+// Refund prices the payment that makes a planned refund.
+func (p Pricer) Refund(ctx context.Context, original *payment.Payment, planned payment.Refund) (Price, error) {
+	terms := payment.RefundTerms(original, planned)
+	terms.Instruction = payment.Instruction{
+		Kind: payment.KindRefund, From: original.Terms.To, To: original.Terms.From, Entrance: contract.EntranceOperator,
+	}
+	owner, _ := p.Orders.Tenants.Get(terms.Tenant)
+	flow := owner.Flow
+	if terms.PayeeRail != "" {
+		flow, _ = owner.FlowFor(tenant.PurposePayout) // It has a default.
+	} else if owner.Scheme != tenant.SchemeLocal {
+		flow = contract.PaymentBetweenAccounts
+	}
+	return p.price(ctx, flow, terms)
+}
+
+func (p Pricer) price(ctx context.Context, flow string, terms payment.Terms) (Price, error) {
+	calls := bind(p.Orders.Tenants, &sdk.Once{}, &terms)
+	bound := Price{Fee: terms.MaxFees, Account: terms.FeeAccount, IsBound: true}
+	if !hasLegs(flow) { // A tenant's own flow can add fees.
+		return bound, nil
+	}
+	evaluate := func(ctx context.Context, decision string, variables []byte) ([]byte, string, error) {
+		if p.Evaluate == nil || p.quotesCharge(ctx, terms) {
+			return nil, "its input is not known yet", nil
+		}
+		return p.Evaluate(ctx, decision, variables)
+	}
+	fee, known, err := hooks.Price(ctx, evaluate, calls, terms, p.Payer)
+	if err != nil || !known {
+		return bound, err
+	}
+	if fee.Fee.Value == "" {
+		return Price{}, nil
+	}
+	amount, err := money.Parse(fee.Fee.Value, fee.Fee.Currency)
+	return Price{Fee: amount, Account: fee.Account, ByPayee: payment.Bearer(fee.Bearer) == payment.PayeeBears}, err
+}
+
+// quotesCharge reports whether the payee's rail may give the hooks a charge, which a tariff can pass on.
+func (p Pricer) quotesCharge(ctx context.Context, terms payment.Terms) bool {
+	on := p.Orders.Rails.Find(terms.Owner(), terms.PayeeRail)
+	if on == nil {
+		return false
+	}
+	ctx, cancel := context.WithTimeout(ctx, capabilitiesTimeout)
+	defer cancel()
+	can, err := on.Capabilities(ctx)
+	return err != nil || can.QuotesCharge
+}
+
+// PayerAt returns an account as its tenant's hooks see it. If its attributes cannot be read, a hook that needs them gives no price.
+func (s *Service) PayerAt(ctx context.Context, tenantID string, system ams.System, account ams.Party) hooks.Payer {
+	owner, _ := s.Tenants.Get(tenantID)
+	payer := hooks.Payer{Account: string(account.Account), Name: account.Name, Listed: owner.Checks.AccountAttributes}
+	if len(payer.Listed) == 0 {
+		return payer
+	}
+	if all, isKnown := ams.AttributesOf(ctx, system, account.Account).Value(); isKnown {
+		payer.Attributes = map[string]string{}
+		for _, name := range payer.Listed {
+			if value, has := all[name]; has {
+				payer.Attributes[name] = value
+			}
+		}
+	}
+	return payer
+}
