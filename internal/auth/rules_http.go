@@ -243,6 +243,8 @@ var HTTPRules = map[string]Rule{
 	"POST /api/v1/api-keys/{tenant}/{key}/revoke":   byTenant(Repair),
 	"POST /api/v1/api-keys/{tenant}/{key}/stop":     byTenant(Repair),
 
+	"POST /api/v1/webhooks/{tenant}/{id}/deliveries/{event}/resend": byTenant(Repair),
+
 	// After a restore.
 	"GET /api/v1/settings":  whole(Read),
 	"POST /api/v1/settings": whole(Administer),

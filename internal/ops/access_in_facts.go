@@ -25,6 +25,12 @@ func creatorPattern(creator string) string {
 	return `%"createdBy":` + likeText(string(quoted)) + "%"
 }
 
+// ofCreator narrows the rows to those that may be a creator's. A request has its creator under another name than a payment.
+func (c *condition) ofCreator(creator string) {
+	quoted, _ := json.Marshal(creator) // A string always has a JSON form.
+	c.where("(created_by = ? OR "+creatorInFacts+")", creator, "%"+likeText(string(quoted))+"%")
+}
+
 // factsRejectedByHook is factsFailedByHook for the facts of a payment without legs.
 func factsRejectedByHook(facts string) bool {
 	return strings.Contains(facts, `"source":"`+contract.SourceHook+`"`)

@@ -16,6 +16,8 @@ type PaymentFilter struct {
 	Version int32
 	// ByHolder lets PartyID be the beginning of a holder's name too. Names are personal data, so the caller checks who is searching.
 	ByHolder bool
+	// CreatedBy is the key, user or rail that has ordered a payment, such as key:shop.
+	CreatedBy string
 }
 
 // ofFlow requires the process of a payment's instance, and its version unless that is 0.

@@ -114,6 +114,9 @@ func (s *Store) listTransfers(ctx context.Context, f PaymentFilter, owner string
 	if f.Flow != "" {
 		filter.ofFlow(f.Flow, f.Version)
 	}
+	if f.CreatedBy != "" {
+		filter.ofCreator(f.CreatedBy)
+	}
 	if owner != "" {
 		filter.indexed(owner, "tenant", "payee_tenant")
 		filter.where(paymentOwner+" = ?", owner)
@@ -133,6 +136,8 @@ func (s *Store) listTransfers(ctx context.Context, f PaymentFilter, owner string
 		found.Items = slices.DeleteFunc(found.Items, func(t Transfer) bool { return reference != "" && !t.mayBeFoundBy(ctx, matches) })
 	}
 	found.Items = slices.DeleteFunc(found.Items, func(t Transfer) bool { return holder != "" && !t.isVisible(ctx) })
+	// A narrowed row has no creator, so the payee's staff cannot confirm a guess.
+	found.Items = slices.DeleteFunc(found.Items, func(t Transfer) bool { return f.CreatedBy != "" && t.Details.CreatedBy != f.CreatedBy })
 	found.Total = max(0, found.Total-int64(listed-len(found.Items)))
 	return found, err
 }

@@ -14,6 +14,9 @@ const (
 	DeliveryFailed    = "failed"
 )
 
+// DeliveriesInTrouble is a filter of [WebhookQueue.List]: the failed deliveries, and the pending ones whose attempts have failed so far.
+const DeliveriesInTrouble = "in trouble"
+
 // WebhookDelivery is one event on its way to one webhook.
 type WebhookDelivery struct {
 	EventID string          `json:"id"`
@@ -167,13 +170,24 @@ func (q WebhookQueue) Resend(ctx context.Context, eventID string, now time.Time)
 // List returns deliveries, the newest event first. state may be empty, and after is nil for the first page.
 func (q WebhookQueue) List(ctx context.Context, state string, after *WebhookDelivery, limit int) (found []WebhookDelivery, err error) {
 	query, args := "SELECT "+deliveryColumns+" FROM webhook_deliveries WHERE webhook = ?", []any{q.Webhook}
-	if state != "" {
+	switch state {
+	case "":
+	case DeliveriesInTrouble:
+		query += " AND (state = 'failed' OR state = 'pending' AND failures > 0)"
+	default:
 		query, args = query+" AND state = ?", append(args, state)
 	}
 	if after != nil {
 		query, args = query+" AND (event_at, event_id) < (?, ?)", append(args, after.At.UnixMilli(), after.EventID)
 	}
 	err = q.Store.each(ctx, query+" ORDER BY event_at DESC, event_id DESC LIMIT ?", append(args, limit), collectDeliveries(&found))
+	return found, err
+}
+
+// Of returns the delivery of an event, or none.
+func (q WebhookQueue) Of(ctx context.Context, eventID string) (found []WebhookDelivery, err error) {
+	const query = "SELECT " + deliveryColumns + " FROM webhook_deliveries WHERE webhook = ? AND event_id = ?"
+	err = q.Store.each(ctx, query, []any{q.Webhook, eventID}, collectDeliveries(&found))
 	return found, err
 }
 

@@ -132,6 +132,7 @@ func (e *effects) webhooks() {
 	testkit.Contains(e.t, payment, func() string { return deliveries().body })
 	event := deliveries().values("id")[0]
 	e.expect("POST /v1/webhooks/{id}/deliveries/{event}/resend", "", "gets the event "+regexp.QuoteMeta(event), id, event)
+	e.expect("POST /api/v1/webhooks/{tenant}/{id}/deliveries/{event}/resend", "", "of greenbank gets the event", "greenbank", id, event)
 	e.expect("POST /v1/webhooks/{id}/rotate", "", "has a new secret", id)
 	e.expect("PUT /v1/webhooks/{id}", `{"url":"`+receiver+`/zqtoken/2"}`, "is changed, and gets the events of every type", id)
 	e.expect("DELETE /v1/webhooks/{id}", "", "webhook "+id+" .* is deleted", id)

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { fits, open } from './browser.mjs';
-import { approve, call, eventually, late, orphan, pay, post, request, stuck } from './hub.mjs';
+import { approve, call, eventually, late, orphan, pay, post, request, send, stuck } from './hub.mjs';
 import { jargon } from './words.mjs';
 
 const state = id => call('GET', `/api/v1/transfers/${id}`);
@@ -57,7 +57,7 @@ export function acts() {
     await confirm(s.page, 'the account was missing', 'Pending approval');
     await approve('the account was missing');
     const variables = await eventually('the variable is listed', async () => {
-      const r = await fetch((await import('./hub.mjs')).origin + `/api/v1/instances/${instance}`);
+      const r = await send(`/api/v1/instances/${instance}`);
       const text = await r.text();
       return text.includes('"account"') && text;
     });

@@ -11,7 +11,7 @@ export async function batch(name, payees, tenant = 'greenbank', amount = '1.05')
   const form = new FormData();
   const rows = payees.map((payee, i) => `row-${i + 1},msisdn,27710101999,msisdn,${payee},${amount},USD`);
   form.append('data', new Blob([['request_id,payer_identifier_type,payer_identifier,payee_identifier_type,payee_identifier,amount,currency', ...rows].join('\n')]), name);
-  const r = await fetch(`${origin}/batchtransactions`, { method: 'POST', body: form, headers: { 'Platform-TenantId': tenant, 'X-CorrelationID': name, 'X-PayeeDFSP-ID': 'bluebank' } });
+  const r = await send('/batchtransactions', { method: 'POST', body: form, headers: { 'Platform-TenantId': tenant, 'X-CorrelationID': name, 'X-PayeeDFSP-ID': 'bluebank' } });
   if (r.status === 429) return new Promise(later => setTimeout(later, 200)).then(() => batch(name, payees, tenant, amount));
   assert.equal(r.status, 202, await r.clone().text());
   return (await r.json()).PollingPath.split('/').pop();

@@ -3,12 +3,14 @@ import axe from 'axe-core';
 import { chromium } from 'playwright-core';
 import assert from 'node:assert/strict';
 import * as hub from './hub.mjs';
+import { hubsWithLogin, signIn } from './identity.mjs';
 
 const flags = ['--headless', '--disable-gpu', '--disable-quic', '--no-first-run', '--disable-background-networking', '--disable-component-update', '--disable-sync'];
 if (process.getuid?.() === 0) flags.push('--no-sandbox');
 const browser = await chromium.launch({ executablePath: process.env.CHROMIUM, args: flags });
 
-/** Opens a page of the console in a session of its own. done() says that nothing bad happened, and closes it. */
+/** Opens a page of the console in a session of its own, as a user of identity.mjs if the hub has a login.
+ * done() says that nothing bad happened, and closes it. */
 export async function open(path, { dark = false, name = '', width = 1440, height = 900, timezoneId, route, allow, origin = hub.origin } = {}) {
   const context = await browser.newContext({ viewport: { width, height }, colorScheme: dark ? 'dark' : 'light', locale: 'en', timezoneId, serviceWorkers: 'block' });
   context.setDefaultTimeout(Number(process.env.CONSOLE_TIMEOUT_MS ?? 120_000));
@@ -18,6 +20,12 @@ export async function open(path, { dark = false, name = '', width = 1440, height
     document.addEventListener('securitypolicyviolation', e => window.reportBreach(`${e.violatedDirective} ${e.blockedURI} ${e.sample}`));
     if (who) localStorage.setItem('payhub.operator', who);
   }, name);
+  const notForStaff = hubsWithLogin.get(origin);
+  if (notForStaff) await signIn(context, origin, name || 'dev');
+  context.on('request', r => {
+    const request = `${r.method()} ${new URL(r.url()).pathname}`;
+    if (notForStaff?.some(pattern => pattern.test(request))) bad.push('no role of staff allows ' + request);
+  });
   if (route) await route(context);
   const page = await context.newPage();
   page.on('dialog', d => { bad.push('dialog: ' + d.message()); d.dismiss().catch(() => {}); });

@@ -87,7 +87,7 @@ async function resendDelivery(page) {
   await row.getByText(/HTTP \d+/).first().waitFor(); // The demo's receiver rejects some requests.
   const responses = await row.getByRole('listitem').count();
   const [resent] = await Promise.all([page.waitForResponse('**/resend'), button(row, 'Send again').click()]);
-  assert.equal(resent.status(), 202);
+  assert.equal(resent.status(), 200);
   await row.getByRole('listitem').nth(responses).getByText(/HTTP \d+/).waitFor();
   await fits(page, 'webhooks');
   assert.deepEqual(await offences(page), []);

@@ -139,7 +139,7 @@ function previews() {
     await hub.eventually('the batch is paid', async () => (await get(`/batches/${batchId}/preview`)).status === 'COMPLETED');
     assert.deepEqual([await balanceOf('estate'), await balanceOf('eve')], ['69.25', '0.00']);
     await hub.eventually('the result has the row', async () =>
-      /^3,.*SKIPPED,,an operator has left it out/m.test(await (await fetch(`${hub.origin}/api/v1/batches/${batchId}/result.csv`)).text()));
+      /^3,.*SKIPPED,,an operator has left it out/m.test(await (await hub.send(`/api/v1/batches/${batchId}/result.csv`)).text()));
 
     const again = await hub.call('POST', '/api/v1/batches', { tenantId: 'greenbank', fileName: 'again.csv', content: btoa(text) }, { 'X-CorrelationID': randomUUID() });
     const duplicates = (await get(`/batches/${again.batchId}/preview`)).rows.filter(r => r.duplicate).map(r => r.row);
@@ -274,13 +274,13 @@ function forms() {
   });
 
   test('a dialog that shows an error does not repeat its dry run', async () => {
-    const { page, done } = await show('/keys', { allow: /409/ });
+    const { page, done } = await show('/keys', { allow: /400/ });
     await page.clock.install();
     let dryRuns = 0;
     page.on('request', r => { dryRuns += r.url().includes('dryRun'); });
-    await page.getByRole('textbox').last().fill('shop');
+    await page.getByRole('textbox').last().fill('no valid name');
     await page.keyboard.press('Enter');
-    await page.getByRole('dialog').getByText('This hub accepts no API keys.').waitFor();
+    await page.getByRole('dialog').getByRole('alert').waitFor();
     await page.clock.runFor(2000);
     await page.evaluate(() => fetch('/api/v1/work')); // An earlier request has been seen once this one is done.
     assert.equal(dryRuns, 1);
@@ -293,7 +293,7 @@ export function facts() {
     before(async () => {
       await new Promise(listening => rail.listen(0, '127.0.0.1', listening).unref());
       hub = await import('./hub.mjs?' + new URLSearchParams({
-        fourEyes: '[]', rails: `[{id: wallets, kind: http, url: "http://127.0.0.1:${rail.address().port}"}]`,
+        fourEyes: '[none]', rails: `[{id: wallets, kind: http, url: "http://127.0.0.1:${rail.address().port}"}]`,
         greenbank: 'hooks: {payer: {fees: {decision: demo-tariff, refunds: true}}}, payerLimits: [{period: day, currency: USD, amount: "1000.00"}]',
       }));
       await hub.payhub('deploy', file('../../hub/internal/server/demo/tariff.dmn'));

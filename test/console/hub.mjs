@@ -1,4 +1,4 @@
-// A payhub dev of its own for the whole test, with what users do to it: calls and commands.
+// A payhub dev of its own for the whole test, with a login and on PostgreSQL, and what users do to it: calls and commands.
 import { execFile, spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -7,6 +7,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text as bodyOf } from 'node:stream/consumers';
 import { promisify } from 'node:util';
+import { hubsWithLogin, loginFlags, token } from './identity.mjs';
+import { newDatabase } from './postgres.mjs';
 
 const { PAYHUB_BIN: bin, ...env } = process.env; // payhub refuses variables that it does not know
 const work = mkdtempSync(join(tmpdir(), 'payhub-console-'));
@@ -38,7 +40,8 @@ const wallets = createServer(async (r, w) => {
 await new Promise(listening => wallets.listen(0, '127.0.0.1', listening).unref());
 const rails = `[{id: slow, kind: http, url: "http://127.0.0.1:${slowRail.address().port}"}]`;
 
-// Importing this module as hub.mjs?fourEyes=…&rails=… starts a further hub. The rails are greenbank's, greenbank has its other settings, and security has JSON for gateway.security.
+// Importing this module as hub.mjs?fourEyes=…&rails=… starts a further hub. The rails are greenbank's, and greenbank has its other settings.
+// login=none starts one without a login, and login=keys adds --keys to that.
 const options = new URL(import.meta.url).searchParams;
 // redbank pays by stuck.bpmn, whose worker is this test, and goldbank by a flow without legs; a refund needs a second person.
 const tenants = `[{id: greenbank, rails: ${options.get('rails') ?? '[]'}, ${options.get('greenbank') ?? ''}}, `
@@ -49,8 +52,10 @@ const tenants = `[{id: greenbank, rails: ${options.get('rails') ?? '[]'}, ${opti
 const fourEyes = options.get('fourEyes') ?? '[refund]';
 let log = '';
 const free = ['grpc', 'http', 'management'].flatMap(l => [`--${l}-listen`, '127.0.0.1:0']);
-const security = Object.entries(JSON.parse(options.get('security') ?? '{}')).flatMap(([key, value]) => ['--gateway.security.' + key, value]);
-const hub = spawn(bin, ['dev', '--temporary', '--addresses-file', file, ...free, ...security, '--hub.tenants', tenants, '--operations.fourEyes', fourEyes], { env, stdio: ['ignore', 'pipe', 'pipe'] });
+const login = options.get('login') ?? env.CONSOLE_LOGIN ?? 'oidc';
+const security = { oidc: loginFlags, keys: ['--keys'], none: [] }[login];
+const store = ['--operations.store', await eventually('PostgreSQL is ready', newDatabase)];
+const hub = spawn(bin, ['dev', '--temporary', '--addresses-file', file, ...free, ...security, ...store, '--hub.tenants', tenants, '--operations.fourEyes', fourEyes], { env, stdio: ['ignore', 'pipe', 'pipe'] });
 for (const out of [hub.stdout, hub.stderr]) out.on('data', d => { log = (log + d).slice(-20_000); });
 process.on('exit', () => hub.kill()); // also when the test itself breaks
 const ended = new Promise(r => hub.on('exit', r));
@@ -62,14 +67,29 @@ const addresses = JSON.parse(readFileSync(file, 'utf8'));
 
 export const origin = `http://${addresses.http}`;
 
-/** Runs a command of payhub against the hub and gives its JSON. */
+/** The key that --keys prints. */
+export const sandboxKey = () => /phk_\w{35}/.exec(log)?.[0];
+
+const tokenOf = user => (login === 'oidc' ? token(user) : '');
+
+/** Runs a command of payhub against the hub and gives its JSON. Its user is that of --by, or dev, or a program for the engine's commands. */
 export async function payhub(...args) {
-  const { stdout } = await promisify(execFile)(bin, [...args, '-o', 'json'], { env: { ...env, PAYHUB_ADDRESS: addresses.grpc, PAYHUB_HTTP_ADDRESS: addresses.http } });
+  const by = args.indexOf('--by');
+  const user = ['deploy', 'job'].includes(args[0]) ? 'robot' : by < 0 ? 'dev' : args[by + 1];
+  const { stdout } = await promisify(execFile)(bin, [...args, '-o', 'json'], {
+    env: { ...env, PAYHUB_ADDRESS: addresses.grpc, PAYHUB_HTTP_ADDRESS: addresses.http, PAYHUB_TOKEN: tokenOf(user) },
+  });
   return stdout.trim() ? JSON.parse(stdout) : undefined;
 }
 
+/** Sends a request. Its user is that of X-Operator, or dev, or a program for the routes of programs. */
+export function send(path, { headers = {}, ...request } = {}) {
+  const bearer = tokenOf(headers['X-Operator'] ?? (/^\/(api|sim)\/|\/search$/.test(path) ? 'dev' : 'robot'));
+  return fetch(origin + path, { ...request, headers: { ...(bearer && { Authorization: 'Bearer ' + bearer }), ...headers } });
+}
+
 export async function call(method, path, body, headers = {}) {
-  const r = await fetch(origin + path, { method, headers: { 'Content-Type': 'application/json', ...headers }, body: body && JSON.stringify(body) });
+  const r = await send(path, { method, headers: { 'Content-Type': 'application/json', ...headers }, body: body && JSON.stringify(body) });
   const text = await r.text();
   if (r.status === 429) return new Promise(later => setTimeout(later, 200)).then(() => call(method, path, body, headers)); // load is shed while an fsync is slow
   if (!r.ok) throw new Error(`${method} ${path}: ${r.status} ${text}`);
@@ -77,7 +97,12 @@ export async function call(method, path, body, headers = {}) {
 }
 
 const ownFlows = ['stuck.bpmn', '../../internal/testkit/retiredflows/models/local-transfer.bpmn'];
-if (!security.length) await payhub('deploy', ...ownFlows.map(file => new URL(file, import.meta.url).pathname));
+await payhub('deploy', ...ownFlows.map(file => new URL(file, import.meta.url).pathname));
+
+if (login === 'oidc') {
+  const { items } = await call('GET', '/api/v1/restrictions');
+  hubsWithLogin.set(origin, items.map(({ route }) => new RegExp(`^${route.replace(/\{\w+\}/g, '[^/]+')}$`)));
+}
 
 const party = id => ({ partyIdInfo: { partyIdType: 'MSISDN', partyIdentifier: id } });
 

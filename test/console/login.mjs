@@ -11,7 +11,7 @@ export function login() {
   test('the user is shown, and signing out clears the page', async () => {
     const requests = [];
     const s = await open('/payments', {
-      name: 'typed-earlier',
+      name: 'ada',
       async route(context) {
         await loginPage(context);
         await context.route('**/v2/authentication/me', r => r.fulfill({ json: user }));
@@ -38,7 +38,8 @@ export function login() {
   });
 
   test('a 401 leads to the login once, and does not loop', async () => {
-    const s = await open('/workers', { allow: /status of 401/, route: loginPage });
+    const route = context => Promise.all([loginPage(context), context.route('**/v2/authentication/me', r => r.fulfill({ status: 404, json: {} }))]);
+    const s = await open('/workers', { allow: /status of 401/, route });
     await s.context.clock.setFixedTime(Date.now());
     await s.page.getByRole('heading', { name: 'Workers' }).waitFor();
     assert.equal(await s.page.getByRole('button', { name: 'Sign out' }).count(), 0);

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { batch } from './batches.mjs';
 import { offences, open, visit } from './browser.mjs';
-import { call, eventually, orphan, origin, pay, payhub, request, stuck } from './hub.mjs';
+import { call, eventually, orphan, origin, pay, payhub, request, send, stuck } from './hub.mjs';
 import { jargon } from './words.mjs';
 
 await call('POST', '/sim/faults', { kind: 'error-5xx', target: 'bluebank/credit', count: 200 });
@@ -21,7 +21,7 @@ const pages = {
   [`/instances/${halted.instance}`]: 'Post to the ledger', '/inbox': 'transfer-fulfilled', [`/inbox/${lost}`]: 'Possible matches', '/processes': 'A transfer that the test posts',
   [`/processes/${processes[0].processDefinitionKey}`]: 'Active instances', '/workers': 'payhub.payment.deliver', '/actions': 'Audit trail', '/cluster': 'Healthy',
   '/decisions': 'Evaluations', '/tasks': 'No tasks.', '/reconciliations': 'Dry run', '/breaks': 'No breaks match.', '/days': 'No reconciled days.', '/accounts': 'green-1', '/accounts/greenbank/green-1': '-10.50 USD',
-  '/pay': 'The same request with curl', '/webhooks': 'No webhooks', '/keys': 'No API keys',
+  '/keys/shop?tenant=greenbank': 'No webhook, batch or waiting payment is left.', '/webhooks': 'No webhooks', '/keys': 'No API keys',
   '/suspense': 'No money is in suspense.', '/places': 'greenbank/simrail', '/search?q=27710101999': '42.00', '/nowhere': 'This page does not exist',
 };
 
@@ -131,7 +131,7 @@ export function screens() {
   });
 
   test('a rejected request is found by its id', async () => {
-    const rejected = await fetch(`${origin}/v1/payments?colour=red`, { headers: { 'Platform-TenantId': 'greenbank' } });
+    const rejected = await send('/v1/payments?colour=red', { headers: { 'Platform-TenantId': 'greenbank' } });
     const id = rejected.headers.get('X-Request-Id');
     await eventually('it is recorded', async () => (await call('GET', `/api/v1/rejections?requestId=${id}`)).items[0]);
     const s = await open(`/search?q=${id}`);

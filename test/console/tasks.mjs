@@ -19,13 +19,12 @@ export function tasks() {
       processDefinitionId: 'manual-review',
       variables: { ...reviewed, payment: { transactionId: '<img src=x onerror=alert(1)>', tenantId: 'greenbank', payeeTenantId: 'bluebank', amount: { amount: '250.00', currency: 'USD' } } },
     });
-    const s = await open('/tasks');
+    const s = await open('/tasks', { name: 'amina' });
     await s.page.getByRole('row', { name: /250\.00 USD 27710000001 → 27710000002 Transfer/ }).waitFor();
     await s.page.getByRole('link', { name: /^Tasks ?1$/ }).waitFor();
     await s.page.getByRole('link', { name: 'Review large payment' }).click();
     await s.page.getByText('Payment <img src=x onerror=alert(1)>: 250.00 USD').waitFor();
     assert.ok(await s.page.getByRole('button', { name: 'Complete' }).isDisabled());
-    await s.page.getByLabel('Your name').fill('amina');
     await s.page.getByRole('button', { name: 'Claim' }).click();
     await s.page.getByLabel('Comment').fill('unknown payee');
     await s.page.getByRole('button', { name: 'Complete' }).click();

@@ -11,8 +11,11 @@ import (
 
 // DeliveryFilter selects a page of a webhook's deliveries. State and After may be empty.
 type DeliveryFilter struct {
+	// State is a delivery's. Failed ones include those that are still retried, because the retries last for days.
 	State, After string
 	Limit        int
+	// Event selects one delivery, whatever the other fields are. It may be empty.
+	Event string
 	// Masked leaves out what may be personal data or a secret of the receiver.
 	Masked bool
 }
@@ -28,11 +31,17 @@ func (s *Service) Deliveries(ctx context.Context, tenant, id string, f DeliveryF
 	if err != nil {
 		return nil, fmt.Errorf("%w: %q", ops.ErrCursor, f.After)
 	}
-	// The store shows no delivery to a context that is limited to some tenants, as that of the request may be.
-	unlimited, cancel := context.WithCancel(context.Background())
+	if f.State == ops.DeliveryFailed {
+		f.State = ops.DeliveriesInTrouble
+	}
+	unlimited, cancel := withoutTenants(ctx)
 	defer cancel()
-	defer context.AfterFunc(ctx, cancel)()
-	found, err := s.queueOf(webhook{Tenant: tenant, ID: id}).List(unlimited, f.State, after, f.Limit+1)
+	var found []ops.WebhookDelivery
+	if queue := s.queueOf(webhook{Tenant: tenant, ID: id}); f.Event != "" {
+		found, err = queue.Of(unlimited, f.Event)
+	} else {
+		found, err = queue.List(unlimited, f.State, after, f.Limit+1)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -50,6 +59,25 @@ func (s *Service) Deliveries(ctx context.Context, tenant, id string, f DeliveryF
 		page.Items = append(page.Items, showDelivery(d))
 	}
 	return page, nil
+}
+
+// Resend makes a delivery due at once for staff, and returns it as it was before that attempt. The caller has checked the same as for
+// [Service.Deliveries], and that the webhook is not disabled. An unknown event is [ops.ErrNotFound].
+func (s *Service) Resend(ctx context.Context, tenant, id, event string, masked bool) (any, error) {
+	unlimited, cancel := withoutTenants(ctx)
+	defer cancel()
+	d, err := s.queueOf(webhook{Tenant: tenant, ID: id}).Resend(unlimited, event, s.Now())
+	if err == nil && masked {
+		err = maskDelivery(&d)
+	}
+	return showDelivery(d), err
+}
+
+// withoutTenants returns a context that ends with another. The store shows no delivery to one that is limited to some tenants.
+func withoutTenants(ctx context.Context) (context.Context, context.CancelFunc) {
+	unlimited, cancel := context.WithCancel(context.Background())
+	stop := context.AfterFunc(ctx, cancel)
+	return unlimited, func() { stop(); cancel() }
 }
 
 // maskDelivery keeps only the fields of an event that are known to be harmless. An error may quote the receiver's address.

@@ -233,6 +233,8 @@ func TestEveryEndpointAsksTheGate(t *testing.T) {
 		"POST /api/v1/batches/{batchId}/dismiss-failed-rows":      backoffice.Money,
 		"GET /api/v1/ledgers/{tenant}/accounts/{account}/entries": backoffice.Repair,
 
+		"POST /api/v1/webhooks/{tenant}/{id}/deliveries/{event}/resend": backoffice.Repair,
+
 		"POST /api/v1/settings":      backoffice.Administer,
 		"POST /api/v1/lint":          backoffice.Read,
 		"POST /api/v1/recovery":      backoffice.Money,

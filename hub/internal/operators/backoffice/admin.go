@@ -1,6 +1,7 @@
 package backoffice
 
 import (
+	"errors"
 	"slices"
 
 	"github.com/payhub/payhub/hub/internal/clients/webhook"
@@ -51,23 +52,59 @@ func (a *adminAPI) listWebhooks(r *request) (any, error) {
 
 // listDeliveries serves GET /api/v1/webhooks/{tenant}/{id}/deliveries.
 func (a *adminAPI) listDeliveries(r *request) (any, error) {
-	q, err := r.query("state", "after", "limit")
+	q, err := r.query("state", "event", "after", "limit")
 	if err != nil {
 		return nil, err
 	}
-	filter := webhook.DeliveryFilter{State: q.Get("state"), After: q.Get("after"), Masked: auth.Masked(r.Context())}
+	filter := webhook.DeliveryFilter{State: q.Get("state"), Event: q.Get("event"), After: q.Get("after"), Masked: auth.Masked(r.Context())}
 	if filter.Limit, err = q.number("limit", 50, 200); err != nil {
 		return nil, err
 	}
-	tenant := r.PathValue("tenant")
-	all, err := a.kinds.WebhooksOf(r.Context(), tenant, "")
+	w, err := a.namedWebhook(r)
 	if err != nil {
 		return nil, err
 	}
-	if !slices.ContainsFunc(all, func(w webhook.Summary) bool { return w.ID == r.PathValue("id") }) {
-		return nil, action.NotFound("see payhub webhook list", "the tenant has no webhook %q", action.Short(r.PathValue("id")))
+	return a.kinds.Webhooks.Deliveries(r.Context(), w.Tenant, w.ID, filter)
+}
+
+// resend serves POST /api/v1/webhooks/{tenant}/{id}/deliveries/{event}/resend. It is no action, because a receiver must expect repeats.
+func (a *adminAPI) resend(r *request) (any, error) {
+	if err := r.plain(); err != nil {
+		return nil, err
 	}
-	return a.kinds.Webhooks.Deliveries(r.Context(), tenant, r.PathValue("id"), filter)
+	event, err := r.text("event")
+	if err != nil {
+		return nil, err
+	}
+	w, err := a.namedWebhook(r)
+	if err != nil {
+		return nil, err
+	}
+	if w.State == webhook.Disabled {
+		return nil, action.Conflict("its client can read the events at /v1/events", "the webhook is disabled")
+	}
+	delivery, err := a.kinds.Webhooks.Resend(r.Context(), w.Tenant, w.ID, event, auth.Masked(r.Context()))
+	if errors.Is(err, ops.ErrNotFound) {
+		return nil, action.NotFound("see the webhook's deliveries", "the webhook's log has no event %q", action.Short(event))
+	}
+	if err != nil {
+		return nil, err
+	}
+	auth.NoteEffect(r.Context(), "webhook %s of %s gets the event %s again", w.ID, w.Tenant, event)
+	return delivery, nil
+}
+
+// namedWebhook returns the webhook of a request's path.
+func (a *adminAPI) namedWebhook(r *request) (webhook.Summary, error) {
+	all, err := a.kinds.WebhooksOf(r.Context(), r.PathValue("tenant"), "")
+	if err != nil {
+		return webhook.Summary{}, err
+	}
+	i := slices.IndexFunc(all, func(w webhook.Summary) bool { return w.ID == r.PathValue("id") })
+	if i < 0 {
+		return webhook.Summary{}, action.NotFound("see payhub webhook list", "the tenant has no webhook %q", action.Short(r.PathValue("id")))
+	}
+	return all[i], nil
 }
 
 // listKeys serves GET /api/v1/api-keys.
@@ -99,5 +136,9 @@ func (a *adminAPI) listLeftovers(r *request) (any, error) {
 	if _, err := r.query(); err != nil {
 		return nil, err
 	}
-	return a.kinds.Leftovers(r.Context(), r.PathValue("tenant"), auth.KeyOrigin(r.PathValue("key")))
+	creator, err := a.kinds.CreatorOf(r.Context(), r.PathValue("key"))
+	if err != nil {
+		return nil, err
+	}
+	return a.kinds.Leftovers(r.Context(), r.PathValue("tenant"), creator)
 }

@@ -124,6 +124,7 @@ paths:
         - {name: tenant, in: query, schema: {type: string}, description: "the payer's tenant, or the payee's for a deposit or a return"}
         - {name: payeeTenant, in: query, schema: {type: string}, description: "the payee's tenant"}
         - {name: anyTenant, in: query, schema: {type: string}, description: "the payer's or the payee's tenant"}
+        - {name: createdBy, in: query, schema: {type: string}, description: "the name or the id of an API key, or a creator such as session:ada"}
         - {name: flow, in: query, schema: {type: string}, description: "the id of the process that the payment runs"}
         - {name: version, in: query, schema: {type: integer, minimum: 1}, description: "a version of that flow"}
         - {name: clientRefId, in: query, schema: {type: string}, description: "the caller's reference"}
@@ -184,6 +185,7 @@ paths:
         - {name: tenant, in: query, schema: {type: string}, description: "the payer's tenant, or the payee's for a deposit or a return"}
         - {name: payeeTenant, in: query, schema: {type: string}, description: "the payee's tenant"}
         - {name: anyTenant, in: query, schema: {type: string}, description: "the payer's or the payee's tenant"}
+        - {name: createdBy, in: query, schema: {type: string}, description: "the name or the id of an API key, or a creator such as session:ada"}
         - {name: flow, in: query, schema: {type: string}, description: "the id of the process that the payment runs"}
         - {name: version, in: query, schema: {type: integer, minimum: 1}, description: "a version of that flow"}
         - {name: clientRefId, in: query, schema: {type: string}, description: "the caller's reference"}
@@ -1737,7 +1739,8 @@ paths:
       parameters:
         - {name: tenant, in: path, required: true, schema: {type: string}}
         - {name: id, in: path, required: true, schema: {type: string}}
-        - {name: state, in: query, schema: {type: string, enum: [pending, succeeded, failed]}}
+        - {name: state, in: query, schema: {type: string, enum: [pending, succeeded, failed]}, description: "failed includes those that are still retried"}
+        - {name: event, in: query, schema: {type: string}, description: "the id of one delivery"}
         - {$ref: "#/components/parameters/After"}
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 200, default: 50}}
       responses:
@@ -1746,6 +1749,24 @@ paths:
           content:
             application/json:
               schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Delivery"}}, next: {type: string}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/webhooks/{tenant}/{id}/deliveries/{event}/resend:
+    post:
+      operationId: resendDelivery
+      tags: [actions]
+      summary: "Send an event to a webhook again"
+      description: "The delivery is due at once, and its retries start anew. It needs no approval."
+      parameters:
+        - {name: tenant, in: path, required: true, schema: {type: string}}
+        - {name: id, in: path, required: true, schema: {type: string}}
+        - {name: event, in: path, required: true, schema: {type: string}}
+        - {$ref: "#/components/parameters/Operator"}
+      responses:
+        "200":
+          description: The delivery before the new attempt.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Delivery"}
         default: {$ref: "#/components/responses/Problem"}
   /api/v1/webhooks:
     get:
@@ -1896,7 +1917,7 @@ paths:
       description: "Its webhooks, its scheduled, running and held batches, and its payments that can still be cancelled."
       parameters:
         - {name: tenant, in: path, required: true, schema: {type: string}}
-        - {name: key, in: path, required: true, description: "the name of the key", schema: {type: string}}
+        - {name: key, in: path, required: true, description: "the name or the id of the key", schema: {type: string}}
       responses:
         "200":
           description: Up to 1,000 of them.
@@ -1912,7 +1933,7 @@ paths:
       description: "Disables the listed webhooks, and cancels the listed batches and payments."
       parameters:
         - {name: tenant, in: path, required: true, schema: {type: string}}
-        - {name: key, in: path, required: true, description: "the name of the key", schema: {type: string}}
+        - {name: key, in: path, required: true, description: "the name or the id of the key", schema: {type: string}}
         - {$ref: "#/components/parameters/DryRun"}
         - {$ref: "#/components/parameters/Preview"}
         - {$ref: "#/components/parameters/Correlation"}
@@ -5233,7 +5254,7 @@ components:
         inbound: {type: array, items: {$ref: "#/components/schemas/Inbound"}}
         messages: {type: array, items: {$ref: "#/components/schemas/Message"}}
         rejections: {type: array, items: {$ref: "#/components/schemas/RejectedRequest"}}
-        others: {type: array, items: {type: object, required: [kind, id], properties: {kind: {type: string, enum: [batches, actions, breaks, reconciliations]}, id: {type: string}}}}
+        others: {type: array, items: {type: object, required: [kind, id], properties: {kind: {type: string, enum: [batches, actions, breaks, reconciliations, keys]}, id: {type: string}}}}
     ErrorCode:
       type: object
       required: [id, errorCode, errorMessage, recoverable]

@@ -43,7 +43,7 @@ func (a *API) subjects() (s subjects) {
 	s.phee = &pheeAPI{store: a.store, maskers: a.maskers, tenants: k.places.Tenants, imports: a.imports}
 	s.inbox = &inboxAPI{store: a.store}
 	s.transfers = &transferAPI{store: a.store, engine: a.engine, log: a.log, maskers: a.maskers, phee: s.phee}
-	s.transfers.payments, s.transfers.rails = k.payments, k.places.Rails
+	s.transfers.payments, s.transfers.rails, s.transfers.keys = k.payments, k.places.Rails, k.admin
 	s.instances = &instanceAPI{store: a.store}
 	s.batches = &batchAPI{store: a.store, engine: a.engine, maskers: a.maskers}
 	s.reconciliations = &reconciliationAPI{store: a.store, reconciler: k.breaks.Reconciler, maskers: a.maskers}
@@ -129,6 +129,7 @@ func storeAndEngineRoutes(s subjects) []route {
 		{"GET /api/v1/batches/held", s.payroll.listHeld},
 		{"GET /api/v1/webhooks", s.admin.listWebhooks},
 		{"GET /api/v1/webhooks/{tenant}/{id}/deliveries", s.admin.listDeliveries},
+		{"POST /api/v1/webhooks/{tenant}/{id}/deliveries/{event}/resend", s.admin.resend},
 		{"GET /api/v1/api-keys", s.admin.listKeys},
 		{"GET /api/v1/api-keys/{tenant}/{key}/leftovers", s.admin.listLeftovers},
 		{"POST /api/v1/reconciliations", s.reconciliations.startReconciliation},

@@ -1,6 +1,7 @@
 package backoffice
 
 import (
+	"context"
 	"net/url"
 	"slices"
 	"strings"
@@ -22,6 +23,7 @@ func (a *API) search(r *request) (any, error) {
 		return nil, err
 	}
 	maskRejections(ctx, found.Rejections)
+	found.Others = append(found.Others, a.searchKeys(ctx, text)...)
 	if !auth.Masked(ctx) { // a hit would reveal a name that the caller may not see
 		named, err := ops.NewPaymentRecords(a.store).OfHolder(ctx, text)
 		if err != nil {
@@ -40,6 +42,21 @@ func (a *API) search(r *request) (any, error) {
 	old, err := a.imports.find(ctx, "", id, id)
 	found.Transfers = append(found.Transfers, old...)
 	return found, err
+}
+
+// searchKeys finds an API key by its id or its client's name. A search must work without the engine, so a failure is only logged.
+func (a *API) searchKeys(ctx context.Context, text string) []ops.Hit {
+	ctx, cancel := context.WithTimeout(ctx, recordTimeout)
+	defer cancel()
+	text = strings.TrimSpace(text)
+	keys, err := a.kinds.admin.KeysNamed(ctx, text)
+	if err != nil {
+		a.log.Warn("the issued API keys could not be searched", "error", err)
+	}
+	if len(keys) == 0 {
+		return nil
+	}
+	return []ops.Hit{{Kind: "keys", ID: text}}
 }
 
 // maxSearch has room for an SMS of several parts.

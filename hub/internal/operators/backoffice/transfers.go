@@ -11,6 +11,7 @@ import (
 
 	"github.com/payhub/payhub/hub/internal/execution/places"
 	"github.com/payhub/payhub/hub/internal/operators/action"
+	"github.com/payhub/payhub/hub/internal/operators/action/admin"
 	"github.com/payhub/payhub/hub/internal/operators/action/payments"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/ops"
@@ -19,7 +20,7 @@ import (
 // transferParameters are the filters of payments, for the list and the download.
 var transferParameters = []string{
 	"requests", "state", "tenant", "clientRefId", "payeeTenant", "anyTenant", "clientCorrelationId", "batchId", "reference",
-	"payer", "payee", "party", "amount", "currency", "error", "from", "to", "flow", "version",
+	"payer", "payee", "party", "amount", "currency", "error", "from", "to", "flow", "version", "createdBy",
 }
 
 // transferAPI lists, shows and exports payments.
@@ -31,6 +32,7 @@ type transferAPI struct {
 	phee     *pheeAPI
 	payments *payments.Kinds
 	rails    places.Set
+	keys     *admin.Kinds
 }
 
 // listTransfers serves GET /api/v1/transfers. With page or size among its parameters the caller speaks the form of Payment Hub
@@ -43,7 +45,7 @@ func (a *transferAPI) listTransfers(r *request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	f, err := q.transfers(r.Context())
+	f, err := a.filterOf(r.Context(), q)
 	if err != nil {
 		return nil, err
 	}
@@ -56,6 +58,16 @@ func (a *transferAPI) listTransfers(r *request) (any, error) {
 	}
 	err = a.phee.imports.fill(r.Context(), &found, f, q.page)
 	return found, err
+}
+
+// filterOf reads the filter of payments. A creator without a prefix, such as key: or session:, is the name or the id of an API key.
+func (a *transferAPI) filterOf(ctx context.Context, q parameters) (ops.PaymentFilter, error) {
+	f, err := q.transfers(ctx)
+	f.CreatedBy = q.Get("createdBy")
+	if err == nil && f.CreatedBy != "" && f.CreatedBy != "anonymous" && !strings.Contains(f.CreatedBy, ":") {
+		f.CreatedBy, err = a.keys.CreatorOf(ctx, f.CreatedBy)
+	}
+	return f, err
 }
 
 // transfers reads the filter of payments. Several states are separated by commas.

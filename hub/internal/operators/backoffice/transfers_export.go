@@ -60,7 +60,7 @@ func (a *transferAPI) exportTransfers(r *request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	f, err := q.transfers(r.Context())
+	f, err := a.filterOf(r.Context(), q)
 	if err != nil {
 		return nil, err
 	}

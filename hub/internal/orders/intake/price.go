@@ -13,15 +13,34 @@ import (
 	"github.com/payhub/payhub/internal/platform/transient"
 )
 
-// Price is the fee that the payer's tenant would charge for a payment now.
+// Price is what the payer's tenant would charge for a payment now.
 type Price struct {
-	// Fee is zero if there is none. Account gets it.
-	Fee     money.Amount
+	Fees []Fee
+	// IsBound is true if the fees cannot be known before the payment runs. Fees then has one entry, the most that the hub admits.
+	IsBound bool
+}
+
+// Fee is the charge of one fees hook, and the account that gets it.
+type Fee struct {
+	Amount  money.Amount
 	Account string
 	// ByPayee is true if the fee is taken from the payee's credit.
 	ByPayee bool
-	// IsBound is true if the fee cannot be known before the payment runs. Fee is then the most that the hub admits.
-	IsBound bool
+}
+
+// OnTop returns the sum of the fees that the payer pays on top of the amount.
+func (p Price) OnTop() money.Amount { return p.sum(false) }
+
+// Deducted returns the sum of the fees that are taken from the payee's credit.
+func (p Price) Deducted() money.Amount { return p.sum(true) }
+
+func (p Price) sum(byPayee bool) (total money.Amount) {
+	for _, fee := range p.Fees {
+		if fee.ByPayee == byPayee { // The fees have one currency, and each is bounded.
+			total = money.Amount{Minor: total.Minor + fee.Amount.Minor, Currency: fee.Amount.Currency}
+		}
+	}
+	return total
 }
 
 // Pricer prices payments that have not started, by the bindings and the hooks that their starts would use.
@@ -63,8 +82,12 @@ func (p Pricer) Refund(ctx context.Context, original *payment.Payment, planned p
 }
 
 func (p Pricer) price(ctx context.Context, flow string, terms payment.Terms) (Price, error) {
-	calls := bind(p.Orders.Tenants, &sdk.Once{}, &terms)
-	bound := Price{Fee: terms.MaxFees, Account: terms.FeeAccount, IsBound: true}
+	terms.Rules = payment.CurrentRules // Only the start rejects hooks that the data format cannot run yet.
+	calls, err := bind(p.Orders.Tenants, &sdk.Once{}, &terms)
+	if err != nil {
+		return Price{}, err
+	}
+	bound := Price{Fees: []Fee{{Amount: terms.MaxFees, Account: terms.FeeAccount}}, IsBound: true}
 	if !hasLegs(flow) { // A tenant's own flow can add fees.
 		return bound, nil
 	}
@@ -74,15 +97,21 @@ func (p Pricer) price(ctx context.Context, flow string, terms payment.Terms) (Pr
 		}
 		return p.Evaluate(ctx, decision, variables)
 	}
-	fee, known, err := hooks.Price(ctx, evaluate, calls, terms, p.Payer)
+	fees, known, err := hooks.Price(ctx, evaluate, calls, terms, p.Payer)
 	if err != nil || !known {
 		return bound, err
 	}
-	if fee.Fee.Value == "" {
-		return Price{}, nil
+	var price Price
+	for _, fee := range fees {
+		amount, err := money.Parse(fee.Fee.Value, fee.Fee.Currency)
+		if err != nil {
+			return Price{}, err
+		}
+		if amount.IsPositive() {
+			price.Fees = append(price.Fees, Fee{Amount: amount, Account: fee.Account, ByPayee: payment.Bearer(fee.Bearer) == payment.PayeeBears})
+		}
 	}
-	amount, err := money.Parse(fee.Fee.Value, fee.Fee.Currency)
-	return Price{Fee: amount, Account: fee.Account, ByPayee: payment.Bearer(fee.Bearer) == payment.PayeeBears}, err
+	return price, nil
 }
 
 // quotesCharge reports whether the payee's rail may give the hooks a charge, which a tariff can pass on.

@@ -18,7 +18,7 @@ const (
 	priceWorkers = 16
 )
 
-// Cost is a row with the fee that it would get now.
+// Cost is a row with the fees that it would get now.
 type Cost struct {
 	batch.HeldRow
 	intake.Price

@@ -21,7 +21,7 @@ type Payer struct {
 // effects, or if it does not accept the payment. The payment then costs at most its bound.
 func Price(
 	ctx context.Context, evaluate Evaluate, calls []contract.HookCall, terms payment.Terms, payer Payer,
-) (fee contract.HookFee, known bool, err error) {
+) (fees []contract.HookFee, known bool, err error) {
 	request := contract.HookRequest{Origin: payment.OriginFor(terms, terms.Owner())}
 	for _, call := range calls {
 		if call.Hook == contract.HookFees && call.Role == contract.RolePayer && call.QuotedFee != "0" {
@@ -29,18 +29,18 @@ func Price(
 		}
 	}
 	if len(request.Hooks) == 0 {
-		return fee, true, nil
+		return nil, true, nil
 	}
 	if payer.Attributes != nil {
 		request.AccountAttributes = map[string]map[string]string{contract.RolePayer: payer.Attributes}
 	}
 	input := inputOf(terms, payment.Leg{Account: payer.Account, Name: payer.Name}, payment.Leg{})
 	if request.Payment, err = json.Marshal(input); err != nil {
-		return fee, false, err
+		return nil, false, err
 	}
 	run, err := Run(ctx, evaluate, func(string) []string { return payer.Listed }, request)
 	if _, isMissing := errors.AsType[*BindingError](err); isMissing {
-		return fee, false, nil
+		return nil, false, nil
 	}
-	return run.HookFee, run.Outcome == contract.Done, err
+	return run.AllFees(), run.Outcome == contract.Done, err
 }

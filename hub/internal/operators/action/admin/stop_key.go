@@ -33,7 +33,10 @@ func (k *Kinds) StopKey() action.Kind[KeyStop] {
 }
 
 func (k *Kinds) planKeyStop(ctx context.Context, _ action.Caller, r KeyStop) (action.Plan, error) {
-	creator := auth.KeyOrigin(r.Key)
+	creator, err := k.CreatorOf(ctx, r.Key)
+	if err != nil {
+		return action.Plan{}, err
+	}
 	left, err := k.Leftovers(ctx, r.Tenant, creator)
 	plan := action.Plan{Reason: r.Reason, Details: contract.ActionDetails{Reference: creator}}
 	for _, item := range left.Items {

@@ -57,9 +57,7 @@ func (s *rowSum) add(c payroll.Cost) {
 	amount := batch.AmountOf(c.BatchRow)
 	s.count++
 	s.amount = money.Amount{Minor: s.amount.Minor + amount.Minor, Currency: amount.Currency} // The file's totals did not overflow.
-	if !c.ByPayee {
-		s.fee = money.Amount{Minor: s.fee.Minor + c.Fee.Minor, Currency: amount.Currency}
-	}
+	s.fee = money.Amount{Minor: s.fee.Minor + c.OnTop().Minor, Currency: amount.Currency}
 }
 
 // addCosts adds the fees and the notes of a batch's rows in one currency.
@@ -79,8 +77,9 @@ func addCosts(e *action.Effect, tenant string, decision batch.Decision, costs []
 			skipped.add(c)
 			continue
 		}
-		if paid = append(paid, c); c.ByPayee {
-			fromPayees = money.Amount{Minor: fromPayees.Minor + c.Fee.Minor, Currency: c.Fee.Currency}
+		paid = append(paid, c)
+		if fee := c.Deducted(); fee.IsPositive() {
+			fromPayees = money.Amount{Minor: fromPayees.Minor + fee.Minor, Currency: fee.Currency}
 		}
 	}
 	notePayers(e, paid)

@@ -64,7 +64,7 @@ func noteFees(e *action.Effect, f funds, planned payment.Refund) {
 	}
 }
 
-// chargeRefund adds the refund's own fee to the effect, and to the debit of the account that makes it.
+// chargeRefund adds the refund's own fees to the effect, and to the debit of the account that makes it.
 func (k *Kinds) chargeRefund(ctx context.Context, e *action.Effect, p *payment.Payment, planned payment.Refund, debit *payment.Leg) error {
 	pricer := intake.Pricer{Orders: k.Intake, Evaluate: hooks.EvaluateAt(k.Client)}
 	if system, known := k.Systems(debit.Tenant); known {
@@ -73,18 +73,24 @@ func (k *Kinds) chargeRefund(ctx context.Context, e *action.Effect, p *payment.P
 		pricer.Payer = k.Intake.PayerAt(lookup, debit.Tenant, system, ams.Party{Account: ams.Account(debit.Account), Name: debit.Name})
 	}
 	price, err := pricer.Refund(ctx, p, planned)
-	switch {
-	case err != nil || !price.Fee.IsPositive():
-	case price.IsBound:
-		e.Note(contract.Fact{Code: "refund-fee-unknown", Limit: payment.Wire(price.Fee)})
-	case price.ByPayee:
-		e.Note(contract.Fact{Code: "payees-charged", Fee: payment.Wire(price.Fee)})
-	default:
-		to := contract.EffectParty{Role: string(payment.RoleFee), Tenant: debit.Tenant, Account: price.Account}
-		e.Charge(action.PartyOf(debit), to, price.Fee)
-		debit.Amount.Minor += price.Fee.Minor
+	if err != nil {
+		return err
 	}
-	return err
+	for _, fee := range price.Fees {
+		switch {
+		case !fee.Amount.IsPositive():
+		case price.IsBound:
+			e.Note(contract.Fact{Code: "refund-fee-unknown", Limit: payment.Wire(fee.Amount)})
+		case !fee.ByPayee:
+			to := contract.EffectParty{Role: string(payment.RoleFee), Tenant: debit.Tenant, Account: fee.Account}
+			e.Charge(action.PartyOf(debit), to, fee.Amount)
+			debit.Amount.Minor += fee.Amount.Minor
+		}
+	}
+	if deducted := price.Deducted(); deducted.IsPositive() {
+		e.Note(contract.Fact{Code: "payees-charged", Fee: payment.Wire(deducted)})
+	}
+	return nil
 }
 
 // checkDebit notes the balance of an account that a refund debits, or the rejection that it would give.

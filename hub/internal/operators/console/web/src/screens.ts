@@ -53,6 +53,7 @@ export const pages: Page[] = [
   { path: '/rails', title: 'places', loads: later('Places') }, // for bookmarks
   { path: '/payments/:id', title: 'payment', loads: () => import('./screens/Payment.svelte') },
   { path: '/batches/:id', title: 'payment.batch', loads: later('Batch') },
+  { path: '/keys/:id', title: 'apiKeys', loads: later('ApiKey') },
   { path: '/tasks/:id', title: 'task', loads: later('Task') },
   { path: '/reconciliations/:id', title: 'reconciliations', loads: later('Reconciliation') },
   { path: '/breaks/:id', title: 'break', loads: later('Break') },

@@ -14,6 +14,7 @@
   import Dialog from '../parts/Dialog.svelte';
   import Explanation from '../parts/Explanation.svelte';
   import Outcome from '../parts/Outcome.svelte';
+  import Secret from '../parts/Secret.svelte';
   import Trouble from '../parts/Trouble.svelte';
   import { to } from '../route.svelte';
   import { t, worded } from '../texts/index.svelte';
@@ -112,6 +113,7 @@
     <div class="stack" role="status">
       <p><Badge kind="action" value={result.state} /></p>
       {#if result.state === 'WAITING'}<p>{t('act.waits')}</p>{:else if result.state === 'RUNNING'}<p>{t('act.runs')}</p>{/if}
+      {#if act.secret && result.state !== 'FAILED'}<p><strong>{act.secret.advice}</strong></p><Secret value={act.secret.value} />{/if}
       {#if items.length}<ul>{#each items as item, i (i)}<li><Outcome of={item} />{#if item.refundId}{' '}<a href={to('/payments/' + encodeURIComponent(item.refundId))} onclick={close}>{t('act.refund.show')}</a>{/if}</li>{/each}</ul>{/if}
       <div class="row buttons">
         <a class="button" href={to('/actions/' + encodeURIComponent(result.action.id))} onclick={close}>{t('act.record')}</a>

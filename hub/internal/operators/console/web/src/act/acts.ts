@@ -51,6 +51,8 @@ export interface Act {
   risks?: string[];
   /** What the action does that the act approves. */
   explanation?: Explanation;
+  /** What only this browser knows. It is shown with the result, unless the action has failed. */
+  secret?: { value: string; advice: string };
   /** It replaces the access rule of the path. */
   isPermitted?: boolean;
   /** What happens, where payhub gives no preview of it. */

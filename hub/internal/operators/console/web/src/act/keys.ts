@@ -1,4 +1,4 @@
-// Issuing, rotating and revoking API keys. The browser makes each secret, and payhub gets only its hash.
+// Issuing, rotating, revoking and stopping API keys. The browser makes each secret, and payhub gets only its hash.
 import type { Schemas } from '../api/types';
 import { part } from '../route.svelte';
 import { say } from '../texts/keys';
@@ -26,7 +26,8 @@ const days = () => ({ name: 'days', label: { text: say('days') }, kind: 'number'
 /** A text that is no number must not become the default. */
 const numberOf = (text: string): number | string => (/^\d+$/.test(text.trim()) ? Number(text) : text);
 
-export const issue = (tenant: string, client: string, { id, sha256 }: NewKey): Act => ({
+export const issue = (tenant: string, client: string, { id, sha256, secret }: NewKey): Act => ({
+  secret: { value: secret, advice: say('secret') },
   title: { text: say('issue.title') }, button: { text: say('issue') }, subject: `${tenant} / ${client}`,
   path: pathOf(tenant, client, 'issue'),
   fields: [
@@ -41,7 +42,8 @@ export const issue = (tenant: string, client: string, { id, sha256 }: NewKey): A
   ],
 });
 
-export const rotate = ({ tenantId: tenant, client }: ClientKey, { id, sha256 }: NewKey): Act => ({
+export const rotate = ({ tenantId: tenant, client }: ClientKey, { id, sha256, secret }: NewKey): Act => ({
+  secret: { value: secret, advice: say('secret') },
   title: { text: say('rotate.title') }, button: { text: say('rotate') }, subject: `${tenant} / ${client}`,
   path: pathOf(tenant, client, 'rotate'),
   fields: [days(), { name: 'overlap', label: { text: say('overlap') }, kind: 'number', initial: '24', needed: true }],
@@ -52,4 +54,9 @@ export const rotate = ({ tenantId: tenant, client }: ClientKey, { id, sha256 }: 
 export const revoke = ({ tenantId: tenant, client, id }: ClientKey): Act => ({
   title: { text: say('revoke.title') }, button: { text: say('revoke') }, subject: `${tenant} / ${client}`, danger: true,
   path: pathOf(tenant, id, 'revoke'), fields: [], body: () => ({}), command: () => ['apikey', 'revoke', id, '--tenant', tenant],
+});
+
+export const stop = (tenant: string, client: string): Act => ({
+  title: { text: say('stop.title') }, button: { text: say('stop') }, subject: `${tenant} / ${client}`, danger: true,
+  path: pathOf(tenant, client, 'stop'), fields: [], body: () => ({}), command: () => ['apikey', 'stop', client, '--tenant', tenant],
 });

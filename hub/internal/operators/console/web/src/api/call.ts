@@ -36,22 +36,24 @@ async function call(method: string, path: string, query?: Query, body?: unknown,
     connection.lost();
     throw new Problem('lost', t('problem.lost'), t('problem.lost.cure'));
   }
-  if (response.status === 401) {
+  // The payment API wants an API key, so a login would not help.
+  const status = response.status === 401 && path.startsWith('/v1') ? 403 : response.status;
+  if (status === 401) {
     connection.ended();
     unauthenticated();
   } else connection.answered();
-  if (!response.ok) throw await refusal(response);
+  if (!response.ok) throw await refusal(response, status);
   return response;
 }
 
 /** Reads the error of either API: {error, cure, fact} of /api/v1, RFC 9457 of /v2, errorDescription of the payment API. */
-async function refusal(response: Response): Promise<Problem> {
-  const kind = kindOf(response.status);
+async function refusal(response: Response, status: number): Promise<Problem> {
+  const kind = kindOf(status);
   if (kind === 'session') return new Problem(kind, t('problem.session'), t('problem.session.cure'), 401);
   const body = await response.json().catch(() => ({}));
   const what = body.error ?? body.detail ?? body.errorDescription ?? t('problem.status', { status: response.status });
-  const problem = new Problem(kind, String(what), String(body.cure ?? ''), response.status, body.violations);
-  return Object.assign(problem, { sheet: body.sheet, fact: body.fact ?? { code: classOf(response.status) } });
+  const problem = new Problem(kind, String(what), String(body.cure ?? ''), status, body.violations);
+  return Object.assign(problem, { sheet: body.sheet, fact: body.fact ?? { code: classOf(status) } });
 }
 
 /** Asks a question. */

@@ -6,7 +6,7 @@
   import { tenants } from '../api/finance';
   import { type Problem, problemOf } from '../api/problem';
   import { session } from '../api/session.svelte';
-  import * as v1 from '../api/v1';
+  import * as v1 from '../api/pay';
   import { copy } from '../copy';
   import { suggested } from '../demo/things';
   import { money, quoted, some } from '../format';

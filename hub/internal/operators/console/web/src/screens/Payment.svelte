@@ -18,6 +18,7 @@
   import Journal from '../parts/Journal.svelte';
   import PaymentTimeline from '../parts/PaymentTimeline.svelte';
   import PaymentWaits from '../parts/PaymentWaits.svelte';
+  import Products from '../parts/Products.svelte';
   import Refunds from '../parts/Refunds.svelte';
   import Returns from '../parts/Returns.svelte';
   import Said from '../parts/Said.svelte';
@@ -128,7 +129,7 @@
             {#if x.details?.batchId}<dt>{t('payment.batch')}</dt><dd>{#if x.details.batchRow}<a href={to('/batches/' + part(x.details.batchId))}>{t('payment.row', { row: x.details.batchRow })}</a>{:else}<Id value={x.details.batchId} what={t('payment.batch')} />{/if}</dd>{/if}
           </dl>
           <dl class="facts">
-            {#if x.details?.createdBy}<dt>{t('payment.createdBy')}</dt><dd class="wrap">{x.details.createdBy}</dd>{/if}
+            {#if x.details?.createdBy}<dt>{t('payment.createdBy')}</dt><dd class="wrap"><a href={to('/payments', { createdBy: x.details.createdBy })}>{x.details.createdBy}</a></dd>{/if}
             {#if x.clientRefId}<dt>{t('payment.reference')}</dt><dd><Id value={x.clientRefId} what={t('payment.reference')} /></dd>{/if}
             {#if x.clientCorrelationId}<dt>{t('payment.correlation')}</dt><dd><Id value={x.clientCorrelationId} what={t('payment.correlation')} /></dd>{/if}
             <dt>{t('payment.id')}</dt><dd><Id value={x.transactionId} what={t('payment.id')} /></dd>
@@ -142,6 +143,7 @@
           </dl>
         </div>
       </section>
+      {#if x.products?.length}<Products products={x.products} />{/if}
       {#if (x.state === 'COMMITTED' || x.details?.granted) && hasLegs(x)}<Whereabouts transfer={x} subject={subject(x)} />{/if}
       {#each x.details?.suspense ?? [] as held, i (i)}<SuspenseExits {held} />{/each}
       {#if x.details?.returns?.length}<Returns returns={x.details.returns} />{/if}

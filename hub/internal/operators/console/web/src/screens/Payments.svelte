@@ -15,7 +15,7 @@
   const fields: { name: string; label: Key; type?: string }[] = [
     { name: 'party', label: 'payments.party' }, { name: 'amount', label: 'payment.amount' }, { name: 'currency', label: 'payments.currency' },
     { name: 'anyTenant', label: 'payments.tenant' }, { name: 'reference', label: 'payments.reference' }, { name: 'error', label: 'payments.error' },
-    { name: 'flow', label: 'payments.flow' }, { name: 'version', label: 'process.version' },
+    { name: 'flow', label: 'payments.flow' }, { name: 'version', label: 'process.version' }, { name: 'createdBy', label: 'payments.createdBy' },
     { name: 'from', label: 'payments.from', type: 'date' }, { name: 'to', label: 'payments.to', type: 'date' },
   ];
   const given = (name: string) => route.query.get(name) ?? '';

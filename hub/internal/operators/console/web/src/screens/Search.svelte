@@ -30,7 +30,7 @@
   $effect(() => {
     const f = found.data;
     if (!f || found.busy) return;
-    const other = f.others?.find(hit => hit.id === text.trim() || size(f) === 1);
+    const other = f.others?.find(hit => hit.id === text.trim() && hit.kind !== 'keys' || size(f) === 1); // A client may have a customer's name.
     if (other) go(to(`/${other.kind}/${part(other.id)}`), true);
     else if (!f.others && !f.rejections && f.transfers.length === 1 && !f.transactionRequests.length && !f.inbound.length) go(to('/payments/' + part(idOf(f.transfers[0]))), true);
     else if (size(f) === 1 && f.transactionRequests.length) go(to('/payments/' + part(idOf(f.transactionRequests[0]))), true);
@@ -47,7 +47,7 @@
       {#if cut(f)}<p class="soft">{t('search.cut', { n: most })}</p>{/if}
       {#if f.others}
         <section class="card"><ul>
-          {#each f.others as hit (hit.id)}<li>{t(hit.kind)}<a class="mono wrap" href={to(`/${hit.kind}/${part(hit.id)}`)}>{hit.id}</a></li>{/each}
+          {#each f.others as hit (hit.kind + hit.id)}<li>{t(hit.kind === 'keys' ? 'apiKeys' : hit.kind)}<a class="mono wrap" href={to(`/${hit.kind}/${part(hit.id)}`)}>{hit.id}</a></li>{/each}
         </ul></section>
       {/if}
       {#if f.transfers.length}<section class="card"><header><h2>{t('payments')}</h2></header><TransferRows transfers={f.transfers} label={t('payments')} /></section>{/if}

@@ -1,7 +1,6 @@
 <script lang="ts">
   // The endpoints of the user's tenants, and the deliveries of the chosen one.
-  import { get } from '../api/call';
-  import type { Result } from '../api/types';
+  import * as api from '../api/webhooks';
   import { load } from '../load.svelte';
   import Answer from '../parts/Answer.svelte';
   import Deliveries from '../parts/Deliveries.svelte';
@@ -10,7 +9,7 @@
   import { t } from '../texts/index.svelte';
   import { say } from '../texts/webhooks';
 
-  const list = load(async s => (await get<Result<'listWebhooks'>>('/api/v1/webhooks', {}, s)).items, c => !!c.actions, 10_000);
+  const list = load(s => api.webhooks({}, s), c => !!c.actions, 10_000);
   const chosen = $derived(list.data?.find(w => w.id === route.query.get('webhook')) ?? list.data?.[0]);
   const chosenId = $derived(chosen?.id);
   const tones = { active: 'good', failing: 'bad', paused: 'wait', disabled: 'soft' };

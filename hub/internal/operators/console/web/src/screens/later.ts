@@ -2,6 +2,7 @@
 export { default as Account } from './Account.svelte';
 export { default as Accounts } from './Accounts.svelte';
 export { default as Action } from './Action.svelte';
+export { default as ApiKey } from './ApiKey.svelte';
 export { default as ApiKeys } from './ApiKeys.svelte';
 export { default as Batch } from './Batch.svelte';
 export { default as Batches } from './Batches.svelte';

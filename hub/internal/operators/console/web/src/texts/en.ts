@@ -114,6 +114,7 @@ export const en = {
   'payments.party': 'Payer or payee',
   'payments.currency': 'Currency',
   'payments.tenant': 'Tenant',
+  'payments.createdBy': 'API key or creator',
   'payments.reference': 'ID or reference',
   'payments.error': 'Reason',
   'payments.from': 'From ({zone})',

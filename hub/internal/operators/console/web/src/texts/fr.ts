@@ -117,6 +117,7 @@ export const fr: Texts = {
   'payments.party': 'Payeur ou bénéficiaire',
   'payments.currency': 'Devise',
   'payments.tenant': 'Établissement',
+  'payments.createdBy': 'Clé d’API ou auteur',
   'payments.reference': 'ID ou référence',
   'payments.error': 'Motif',
   'payments.from': 'À partir du ({zone})',

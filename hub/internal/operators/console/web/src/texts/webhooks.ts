@@ -24,6 +24,10 @@ export const say = textsOf({
   'next': 'Next attempt:',
   'body': 'Request body',
   'resend': 'Send again',
+  'resend.queued': 'Queued. The receiver’s response will appear here.',
+  'resend.done': 'Sent again, and delivered (HTTP {status}).',
+  'resend.rejected': 'Sent again, and rejected (HTTP {status}). Contact the receiver’s owner.',
+  'resend.unreachable': 'The new attempt got no response. Contact the receiver’s owner.',
 }, {
   'endpoints': 'Points de terminaison',
   'none': 'Aucun webhook',
@@ -47,4 +51,8 @@ export const say = textsOf({
   'next': 'Prochain essai :',
   'body': 'Corps de la requête',
   'resend': 'Renvoyer',
+  'resend.queued': 'En file d’attente. La réponse du destinataire s’affichera ici.',
+  'resend.done': 'Renvoyé et remis (HTTP {status}).',
+  'resend.rejected': 'Renvoyé, mais rejeté (HTTP {status}). Contactez le responsable du destinataire.',
+  'resend.unreachable': 'Le nouvel essai est resté sans réponse. Contactez le responsable du destinataire.',
 });

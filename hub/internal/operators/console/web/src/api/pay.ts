@@ -1,7 +1,7 @@
 // The payment API, as hub/internal/clients/v1/rest/openapi.yaml has it. Its caller needs the role payment-client.
-import { get, post, type Query } from './call';
+import { get, post } from './call';
 import { usable } from './json';
-import type { Amount, List, State } from './types';
+import type { Amount, State } from './types';
 
 export const partyTypes = ['MSISDN', 'ACCOUNT_ID', 'IBAN', 'EMAIL', 'ALIAS', 'BUSINESS', 'PERSONAL_ID', 'DEVICE'] as const;
 
@@ -16,14 +16,6 @@ export interface Payment {
   failure?: { code: string; message: string; party?: 'from' | 'to' };
 }
 
-export interface Delivery {
-  id: string;
-  state: 'pending' | 'succeeded' | 'failed';
-  event: { type: string; timestamp: string; data: { id: string; amount?: string; currency?: string } };
-  attempts: { at: string; status?: number; error?: string }[];
-  nextAttemptAt?: string;
-}
-
 const id = encodeURIComponent;
 const of = (tenant: string) => ({ 'Platform-TenantId': tenant });
 const waiting = (tenant: string) => ({ ...of(tenant), Prefer: 'wait=5' });
@@ -34,9 +26,3 @@ export const payment = (tenant: string, key: string) => get<Payment>('/v1/paymen
 export const confirm = (tenant: string, key: string, quoteVersion: number) =>
   post<Payment>(`/v1/payments/${id(key)}/confirm`, { quoteVersion }, {}, waiting(tenant));
 export const cancel = (tenant: string, key: string) => post<Payment>(`/v1/payments/${id(key)}/cancel`, {}, {}, waiting(tenant));
-
-/** Staff read the deliveries through the operations API, because a session never has the role payment-client. */
-export const deliveries = (tenant: string, webhook: string, q: Query, s: AbortSignal) =>
-  get<List<Delivery>>(`/api/v1/webhooks/${id(tenant)}/${id(webhook)}/deliveries`, q, s);
-export const resend = (tenant: string, webhook: string, event: string) =>
-  post<Delivery>(`/v1/webhooks/${id(webhook)}/deliveries/${id(event)}/resend`, {}, {}, of(tenant));
