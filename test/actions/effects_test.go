@@ -11,13 +11,11 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/internal/testkit/ledgertest"
 )
 
 func TestEveryActionDoesWhatItsPreviewSays(t *testing.T) {
-	ops.PreparePacking()
 	server, databases := ledgertest.PostgresFor(t), 0
 	for entrance, byCommand := range map[string]bool{"cli": true, "api": false} {
 		for kind, cases := range selectedByHub(t, walked(byCommand)) {

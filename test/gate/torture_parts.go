@@ -117,6 +117,8 @@ func (s tortureSteps) addSuites() {
 	s.add("histories", "25 histories", verboseTest+"-run='^TestRandomHistories$' ./test/histories -histories=${HISTORIES:-25}")
 	s.add("histories", "25 histories with grants",
 		verboseTest+"-run='^TestRandomHistories$' ./test/histories -histories=${HISTORIES:-25} -with=grants=on")
+	s.add("histories", "25 histories with products",
+		verboseTest+"-run='^TestRandomHistories$' ./test/histories -histories=${HISTORIES:-25} -with=products=on")
 	s.add("sim", "10 clusters", "SIM_SEEDS=10 test/sim/torture")
 }
 

@@ -40,6 +40,8 @@ var actions = slices.Concat(
 	debtorActions,
 	waitActions,
 	grantActions, // These come last: see favourGrants.
+	productActions,
+	agreementActions,
 )
 
 // railResponses decides how the rail responds to the operations that a step causes.

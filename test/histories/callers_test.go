@@ -169,10 +169,12 @@ func (w *world) refund(original *item, s step) {
 	}
 	if caller != shopKey {
 		m.mayDebit[m.payee] = true
-		m.mayDebit[feeAccount] = m.mayDebit[feeAccount] || s.options["fees"] != "" && caller == green && by != "operator"
+		if s.options["fees"] != "" && caller == green && by != "operator" {
+			m.mayDebit[feeAccount], m.mayDebit[taxAccount] = true, true
+		}
 	}
 	for _, l := range w.paymentOf(original).Legs {
-		if l.Side == "credit" && l.Account != feeAccount && (caller != shopKey || l.Account == "shop") {
+		if l.Side == "credit" && !isFeeAccount(l.Account) && (caller != shopKey || l.Account == "shop") {
 			m.mayDebit[l.Account] = true
 		}
 	}
@@ -198,7 +200,7 @@ func (w *world) refund(original *item, s step) {
 	case by == "operator":
 		holder := w.holderOf(w.paymentOf(original), w.whereaboutsOf(original.id))
 		for account, change := range holder.postings() {
-			m.mayDebit[account] = m.mayDebit[account] || change > 0 && account != feeAccount
+			m.mayDebit[account] = m.mayDebit[account] || change > 0 && !isFeeAccount(account)
 		}
 		w.adopt(it, func() { w.hub.act("/transfers/"+original.id+"/refund", body) })
 		w.fromHolder[it.id] = !slices.Contains([]string{holder.ID, holder.transfer()}, w.paymentOf(it).Links.Original)

@@ -22,6 +22,9 @@ const (
 	boughtEuros    = "position-eur"
 )
 
+// firstTariff is the payer's fee until a step changes it.
+const firstTariff cents = 2_00
+
 func (w *world) hasPayeeFee() bool { return strings.Contains(w.settings.options["charges"], "fee") }
 
 func (w *world) hasExchange() bool { return w.settings.options["exchange"] != "" }
@@ -90,7 +93,7 @@ func (w *world) addCharges(tenant object) {
 }
 
 func (w *world) deployCharges() {
-	w.hub.setFee("tariff", 2_00)
+	w.hub.setFee("tariff", firstTariff)
 	if w.hasPayeeFee() {
 		w.hub.setFee("commission", payeeFee)
 	}

@@ -9,8 +9,6 @@ import (
 	"testing"
 )
 
-const stepsPerHistory = 30
-
 // dice returns a number below n.
 type dice func(n int) int
 
@@ -28,11 +26,14 @@ func random(t *testing.T, seed int, pairs *coverage, goal *pair) result {
 	if start[0].options["grants"] != "" {
 		g.favourGrants(start[0])
 	}
+	if start[0].options["products"] != "" {
+		g.favourProducts(start[0])
+	}
 	return run(t, start[0], nil, func(w *world) {
 		for _, s := range start[1:] {
 			w.play(s)
 		}
-		for range max(stepsPerHistory-len(start[1:]), 1) {
+		for range max(*length-len(start[1:]), 1) {
 			w.play(g.draw(w))
 			pairs.add(w)
 		}
@@ -52,7 +53,7 @@ type generator struct {
 
 func newGenerator(roll dice, pairs *coverage, goal *pair) *generator {
 	g := &generator{roll: roll, weights: map[string]int{}, monies: choose(roll, []int{1, 2, 3}), pairs: pairs, goal: goal}
-	g.weigh(actions[:len(actions)-len(grantActions)])
+	g.weigh(actions[:len(actions)-len(grantActions)-len(productActions)-len(agreementActions)])
 	return g
 }
 
@@ -69,6 +70,17 @@ func (g *generator) favourGrants(settings step) {
 	g.weigh(grantActions)
 	for _, verb := range []string{"pay", "deposit", "refund", "rail-returns", "backup", "restore"} {
 		g.weights[verb] *= 3
+	}
+}
+
+// favourProducts does the same for a world with products. It leaves out the options that cost the most time, and a short history
+// often has a restore.
+func (g *generator) favourProducts(settings step) {
+	g.favourGrants(settings)
+	settings.options["systems"], settings.options["lender"], settings.options["waits"] = "", "", ""
+	g.weigh(slices.Concat(productActions, agreementActions))
+	for verb, weight := range map[string]int{"agree": 24, "borrow": 16, "fall-due": 64, "refund": 96, "backup": 96, "restore": 64} {
+		g.weights[verb] += weight
 	}
 }
 

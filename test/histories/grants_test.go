@@ -3,6 +3,7 @@ package histories
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -23,7 +24,7 @@ var accountAttributes = map[string]map[string]string{
 // grant is an entry of the tenant's settings. Its ends are promotions, a party, or the attribute of a party.
 type grant struct {
 	name, from, to string
-	// most bounds the starts of one payment, and perDay those between two accounts.
+	// most bounds the starts of one payment, and perDay those between two accounts. Without perDay an account earns it once for ever.
 	most, perDay cents
 }
 
@@ -34,6 +35,20 @@ var (
 	overdraft = grant{"overdraft", "payer.creditLine", "payer", 60_00, 100_00}
 	repayment = grant{"repayment", "payee", "payee.creditLine", 20_00, 50_00}
 )
+
+func (g grant) settings(process string) object {
+	end := func(name string) any {
+		if name == promotions || name == loanAccount {
+			return object{"account": name}
+		}
+		return name
+	}
+	limit := object{"period": "day", "amount": g.perDay, "currency": "USD"}
+	if g.perDay == 0 {
+		limit = object{"period": "ever", "count": 1, "currency": "USD"}
+	}
+	return object{"name": g.name, "process": process, "from": end(g.from), "to": end(g.to), "most": g.most, "limit": limit}
+}
 
 // party is the one that a grant serves: payer or payee.
 func (g grant) party() string {
@@ -94,13 +109,32 @@ func (f grantingFlow) allStarts() []grantedStart {
 	return f.starts
 }
 
-// flowOf returns the zero value for a kind of payment that may use no grant.
-func flowOf(p *payment) grantingFlow {
-	if i := slices.IndexFunc(grantingFlows, func(f grantingFlow) bool { return f.kind == p.Kind }); i >= 0 && p.Links.StartedBy == "" {
-		return grantingFlows[i]
+// grantingFlows has only the overdrafts in a world whose hooks make the other starts.
+func (w *world) grantingFlows() (all []grantingFlow) {
+	for _, f := range grantingFlows {
+		if w.hasProducts() {
+			f.starts = nil
+		}
+		if len(f.allStarts()) > 0 {
+			all = append(all, f)
+		}
 	}
-	return grantingFlow{}
+	return all
 }
+
+// flowOf returns the starts of a payment's flow and hooks, or the zero value for one that may use no grant.
+func (w *world) flowOf(p *payment) (found grantingFlow) {
+	if i := slices.IndexFunc(grantingFlows, func(f grantingFlow) bool { return f.kind == p.Kind }); i >= 0 && p.Links.StartedBy == "" {
+		found = grantingFlows[i]
+	}
+	if w.hasProducts() {
+		found.starts = hookStarts(p)
+	}
+	return found
+}
+
+// isGranted reports whether the flow or a hook of another payment has started one under a named grant.
+func (w *world) isGranted(p *payment) bool { return p.Grant != "" && w.instalmentOf(p) == nil }
 
 var grantActions = []action{
 	{
@@ -124,7 +158,7 @@ var grantActions = []action{
 	},
 }
 
-func (w *world) hasGrants() bool { return w.settings.options["grants"] != "" }
+func (w *world) hasGrants() bool { return w.settings.options["grants"] != "" || w.hasProducts() }
 
 // addGrants adds the grants to greenbank's settings.
 func (w *world) addGrants(tenant object) {
@@ -132,17 +166,9 @@ func (w *world) addGrants(tenant object) {
 		return
 	}
 	var all []object
-	for _, f := range grantingFlows {
+	for _, f := range w.grantingFlows() {
 		for _, s := range slices.CompactFunc(slices.Clone(f.allStarts()), func(a, b grantedStart) bool { return a.grant == b.grant }) {
-			g := s.grant
-			written := object{
-				"name": g.name, "process": "own-" + f.purpose, "from": g.from, "to": g.to, "most": g.most,
-				"limit": object{"period": "day", "amount": g.perDay, "currency": "USD"},
-			}
-			if g.from == promotions {
-				written["from"] = object{"account": promotions}
-			}
-			all = append(all, written)
+			all = append(all, s.grant.settings("own-"+f.purpose))
 		}
 	}
 	tenant["grants"] = all
@@ -153,11 +179,14 @@ func (w *world) addGrantedStarts(flows map[string]string) {
 	if !w.hasGrants() {
 		return
 	}
-	for _, f := range grantingFlows {
+	for _, f := range w.grantingFlows() {
 		flow := cmp.Or(flows[f.purpose], ownFlow(f.purpose, "split", "{amount: 0}", f.builtIn))
-		flow = strings.ReplaceAll(flow, `sourceRef="pay"`, `sourceRef="granted"`)
-		added := sequenceFlow("pay", "moved") + gateway("moved", `paymentOutcome.state = "COMMITTED"`, f.starts[0].name, "granted") +
-			`<intermediateThrowEvent id="granted"/>`
+		var added string
+		if len(f.starts) > 0 {
+			flow = strings.ReplaceAll(flow, `sourceRef="pay"`, `sourceRef="granted"`)
+			added = sequenceFlow("pay", "moved") + gateway("moved", `paymentOutcome.state = "COMMITTED"`, f.starts[0].name, "granted") +
+				`<intermediateThrowEvent id="granted"/>`
+		}
 		for i, s := range f.starts {
 			next := "granted"
 			if i+1 < len(f.starts) {
@@ -182,10 +211,13 @@ func overdraftTasks() string {
 		gateway("lacks", overdraftStart.formula+" > 0", overdraftStart.name, "pay") + overdraftStart.task("pay")
 }
 
-// task waits only for an overdraft, so the other starts may end after their parent's refund or return.
+// request waits only for an overdraft, so the other starts may end after their parent's refund or return.
+func (s grantedStart) request() string {
+	return fmt.Sprintf(`{name: %q, grant: %q, amount: %s, wait: %t}`, s.name, s.grant.name, s.formula, s.grant == overdraft)
+}
+
 func (s grantedStart) task(next string) string {
-	request := fmt.Sprintf(`{name: %q, grant: %q, amount: %s, wait: %t}`, s.name, s.grant.name, s.formula, s.grant == overdraft)
-	return optionalTask(s.name, "start", request, next, next)
+	return optionalTask(s.name, "start", s.request(), next, next)
 }
 
 // optionalTask is a money task after whose rejection the flow goes on.
@@ -212,6 +244,9 @@ type granting struct {
 	wasAborted map[string]bool
 	// mayLackFlow has those that may have committed without their flow: after a failure, a doubt or a restore.
 	mayLackFlow map[string]bool
+	// mayLackHooks has those whose committed hooks may not have been due yet at a restore.
+	mayLackHooks map[string]bool
+	agreements   []*agreement
 	// earlierDebts are the receivables of the observation before the last one.
 	earlierDebts []*receivable
 }
@@ -228,6 +263,7 @@ func (w *world) noteLostFlows() {
 	for _, p := range filter(w.payments, func(p *payment) bool { return !p.final() }) {
 		w.mayLackFlow[p.ID] = true
 	}
+	maps.Copy(w.mayLackHooks, w.mayLackFlow)
 }
 
 // awaitTakeBacks lets the flows of ABORTED parents end, because only their settlement takes a start back. It reports whether it has waited.
@@ -248,10 +284,10 @@ func (w *world) awaitTakeBacks() bool {
 // A payment that no start explains gets neither, and the judge reports it.
 func (w *world) adoptGranted(p *payment) {
 	parent := w.paymentNamed(p.Links.StartedBy)
-	if p.Grant == "" || w.owners[p.ID] != nil || parent == nil || w.owners[parent.ID] == nil {
+	if !w.isGranted(p) || w.owners[p.ID] != nil || parent == nil || w.owners[parent.ID] == nil {
 		return
 	}
-	s, isKnown := startOf(parent, p)
+	s, isKnown := w.startOf(parent, p)
 	if !isKnown {
 		return
 	}
@@ -268,9 +304,9 @@ func (w *world) adoptGranted(p *payment) {
 	w.judgeDebtor(p, w.accountAt(parent, s.grant.party()))
 }
 
-// startOf returns the task of a parent's flow that has started a payment.
-func startOf(parent, p *payment) (grantedStart, bool) {
-	for _, s := range flowOf(parent).allStarts() {
+// startOf returns the task of a parent's flow or hook that has started a payment.
+func (w *world) startOf(parent, p *payment) (grantedStart, bool) {
+	for _, s := range w.flowOf(parent).allStarts() {
 		if s.name == p.Reference && s.grant.name == p.Grant {
 			return s, true
 		}

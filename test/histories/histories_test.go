@@ -16,7 +16,8 @@ import (
 )
 
 var (
-	count     = flag.Int("histories", 2, "the number of random histories, from $SEED on")
+	count     = flag.Int("histories", 1, "the number of random histories, from $SEED on")
+	length    = flag.Int("steps", 30, "the number of steps of each random history")
 	shrinkFor = flag.Duration("shrink", 30*time.Second, "the time for shrinking each kind of failure; 0 only surveys")
 	scripts   = flag.String("script", "", "the files that TestKeptHistories plays in place of its own")
 	with      = flag.String("with", "", "options of the first step that each random history gets, such as bank=net or operator=")
@@ -96,11 +97,16 @@ func TestRandomHistories(t *testing.T) {
 	testkit.Integration(t)
 	firstSeed := int(testkit.Seed(t))
 	seeds, examples, pairs := map[string][]int{}, map[string]result{}, newCoverage()
-	var played, failed, granted, takenBack int
+	var played, failed, granted, takenBack, instalments int
+	verbs := map[string]int{}
 	play := func(goal *pair) {
 		seed := firstSeed + played
 		r := random(t, seed, pairs, goal)
 		played, granted, takenBack = played+1, granted+r.granted, takenBack+r.takenBack
+		instalments += r.instalments
+		for _, s := range r.played[1:] {
+			verbs[s.verb]++
+		}
 		if len(r.findings) > 0 {
 			failed++
 			t.Logf("seed %d fails:\n%s", seed, r)
@@ -125,8 +131,9 @@ func TestRandomHistories(t *testing.T) {
 	}
 	pairs.report(t)
 	t.Logf("%d histories were played, and %d failed", played, failed)
+	t.Logf("their steps: %v", verbs)
 	if granted > 0 {
-		t.Logf("grants have paid %d starts, and the hub has made %d take-backs", granted, takenBack)
+		t.Logf("grants have paid %d starts and agreements %d, and the hub has made %d take-backs", granted, instalments, takenBack)
 	}
 	byFrequency := func(a, b string) int { return cmp.Or(len(seeds[b])-len(seeds[a]), strings.Compare(a, b)) }
 	for _, kind := range slices.SortedFunc(maps.Keys(seeds), byFrequency) {

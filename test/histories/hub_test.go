@@ -6,10 +6,12 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"maps"
 	"net/http"
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -221,20 +223,22 @@ func (h *hub) run(caller string, args ...string) string {
 var uuidPattern = regexp.MustCompile(`[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}`)
 
 // setFee deploys a decision that charges a fee for everything but refunds.
-func (h *hub) setFee(decision string, fee cents) {
-	const tariff = `<definitions xmlns="https://www.omg.org/spec/DMN/20191111/MODEL/" id="%[1]s-fees" name="Fees" namespace="histories">
-<decision id="%[1]s" name="Fee"><literalExpression><text>if payment.refundOf = null then %s else 0</text></literalExpression></decision>
-</definitions>`
-	h.deploy(decision+".dmn", fmt.Sprintf(tariff, decision, fee))
+func (h *hub) setFee(id string, fee cents) {
+	h.deploy(id+".dmn", decision(id, "if payment.refundOf = null then "+fee.String()+" else 0"))
 }
 
-// deploy gets an approval if the hub needs one.
-func (h *hub) deploy(name, model string) {
-	file := h.path(name)
-	must(os.WriteFile(file, []byte(model), 0o600))
-	if output, ok := h.try(deployer, "deploy", file); !ok {
+func (h *hub) deploy(name, model string) { h.deployAll(map[string]string{name: model}) }
+
+// deployAll takes models by their file names, and gets an approval if the hub needs one.
+func (h *hub) deployAll(models map[string]string) {
+	args := []string{"deploy"}
+	for _, name := range slices.Sorted(maps.Keys(models)) {
+		args = append(args, h.path(name))
+		must(os.WriteFile(h.path(name), []byte(models[name]), 0o600))
+	}
+	if output, ok := h.try(deployer, args...); !ok {
 		h.post(approver, "/api/v1/actions/"+uuidPattern.FindString(output)+"/approve", object{"reason": "checked"})
-		h.run(deployer, "deploy", file)
+		h.run(deployer, args...)
 	}
 }
 

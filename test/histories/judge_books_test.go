@@ -59,7 +59,7 @@ func (w *world) judgeJournal() {
 	isOpen := func(reference string) bool {
 		return slices.ContainsFunc(w.payments, func(p *payment) bool { return !p.final() && strings.HasPrefix(reference, p.transfer()) })
 	}
-	accounts := map[string]string{suspense: "suspense", feeAccount: "fee-income", "cat": "tenant:" + blue}
+	accounts := map[string]string{suspense: "suspense", feeAccount: "fee-income", taxAccount: "fee-income", "cat": "tenant:" + blue}
 	for _, e := range w.entries() {
 		if !isOpen(e.Reference) {
 			ledger[cmp.Or(accounts[e.Account], "customers")] += e.change()

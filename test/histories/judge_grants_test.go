@@ -13,11 +13,11 @@ func (w *world) judgeGrants() {
 	if !w.hasGrants() {
 		return
 	}
-	started := filter(w.payments, func(p *payment) bool { return p.Grant != "" })
+	started := filter(w.payments, w.isGranted)
 	for _, p := range started {
 		w.judgeGranted(p)
 	}
-	for _, parent := range filter(w.payments, func(p *payment) bool { return p.final() && !p.onlyBlue && p.Grant == "" }) {
+	for _, parent := range filter(w.payments, func(p *payment) bool { return p.final() && !p.onlyBlue && !w.isGranted(p) }) {
 		own := filter(started, func(p *payment) bool { return p.Links.StartedBy == parent.ID })
 		w.judgeAccounting(parent, own)
 		w.judgeBounds(parent, own)
@@ -59,7 +59,7 @@ func (w *world) judgeGranted(p *payment) {
 		w.fail(authority, "a payment under a grant has no parent", m, "%s", p.ID)
 		return
 	}
-	s, isKnown := startOf(parent, p)
+	s, isKnown := w.startOf(parent, p)
 	if !isKnown {
 		w.fail(authority, "a payment that earns nothing uses a grant", m, "the %s %s has started %s", parent.Kind, parent.ID, p.ID)
 		return
@@ -118,7 +118,7 @@ func (w *world) judgeAccounting(listed *payment, started []*payment) {
 	if parent.State != committed || !w.hasRunItsFlow(parent) {
 		return
 	}
-	for _, s := range flowOf(parent).starts {
+	for _, s := range w.flowOf(parent).starts {
 		if byName[s.name] == 0 && !hasFailed(s.name) {
 			w.fail(owed, "a start is neither paid nor listed as failed", m, "%s of the %s %s", s.name, parent.Kind, parent.ID)
 		}
@@ -128,6 +128,9 @@ func (w *world) judgeAccounting(listed *payment, started []*payment) {
 // hasRunItsFlow reports whether a payment has certainly committed within greenbank's flow. A rejected step ends that, and the settlement
 // then pays into suspense.
 func (w *world) hasRunItsFlow(p *payment) bool {
+	if w.hasProducts() {
+		return w.hasRunItsHooks(p)
+	}
 	isBluebanks := slices.ContainsFunc(p.Legs, func(l leg) bool { return l.Side == "debit" && l.Tenant == blue })
 	wasInterrupted := w.mayLackFlow[p.ID] || w.hasEntry(p, entry.isRelease) || w.postedBy(p)[suspense] != 0
 	return !isBluebanks && !wasInterrupted
@@ -137,7 +140,7 @@ func (w *world) hasRunItsFlow(p *payment) bool {
 func (w *world) judgeBounds(parent *payment, started []*payment) {
 	sums := map[grant]cents{}
 	for _, p := range started {
-		s, isKnown := startOf(parent, p)
+		s, isKnown := w.startOf(parent, p)
 		if !isKnown {
 			continue
 		}
@@ -157,9 +160,9 @@ func (w *world) judgeDailyLimits(started []*payment) {
 		if m == nil || parent == nil || parent.State == aborted {
 			continue
 		}
-		s, isKnown := startOf(parent, p)
+		s, isKnown := w.startOf(parent, p)
 		key := fmt.Sprint(p.Grant, " from ", m.payer, " to ", m.payee, " on ", p.CreatedAt.UTC().Format(time.DateOnly))
-		if sums[key] += w.creditedBy(p); isKnown && sums[key] > s.grant.perDay {
+		if sums[key] += w.creditedBy(p); isKnown && s.grant != welcome && sums[key] > s.grant.perDay {
 			w.fail(authority, "a grant exceeds its limit", m, "the %s is %s", key, sums[key])
 		}
 	}
@@ -173,7 +176,7 @@ func (w *world) takeBacksOf(m *money) []*payment {
 }
 
 func (w *world) countGranted() (granted, takenBack int) {
-	for _, p := range filter(w.payments, func(p *payment) bool { return p.Grant != "" && p.State == committed }) {
+	for _, p := range filter(w.payments, func(p *payment) bool { return w.isGranted(p) && p.State == committed }) {
 		granted, takenBack = granted+1, takenBack+len(w.takeBacksOf(w.owners[p.ID]))
 	}
 	return granted, takenBack

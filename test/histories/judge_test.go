@@ -86,6 +86,7 @@ func (w *world) judge() {
 	w.judgeAuthority()
 	w.judgeStarts()
 	w.judgeGrants()
+	w.judgeProducts()
 	w.judgeSuspense()
 	w.judgeJournal()
 	w.judgeBank()
@@ -143,7 +144,7 @@ func (w *world) isRemedy(p *payment) bool {
 // returnsFee reports whether a payment gives back the fee of a payout that its rail has rejected.
 func (w *world) returnsFee(p *payment) bool {
 	original := w.paymentNamed(p.Links.Original)
-	if original == nil || p.Kind != "correction" || p.postings()[feeAccount] >= 0 {
+	if original == nil || p.Kind != "correction" || p.postings()[feeAccount]+p.postings()[taxAccount] >= 0 {
 		return false
 	}
 	return slices.ContainsFunc(w.rail.operations, func(o *operation) bool { return o.wasRejected && w.transferOf(o) == original.transfer() })
@@ -199,7 +200,7 @@ func (w *world) surplus(m *money) cents {
 // received is what has reached others than the payer, less what operators have passed on of its fees and of what came back to it.
 func (w *world) received(m *money) (sum cents) {
 	isReceiver := func(holder string) bool {
-		return !slices.Contains([]string{m.payer, feeAccount, soldDollars, boughtEuros}, holder)
+		return !slices.Contains([]string{m.payer, feeAccount, taxAccount, soldDollars, boughtEuros}, holder)
 	}
 	for holder, change := range w.balances(m) {
 		if isReceiver(holder) && m.mayCredit[holder] {
@@ -377,9 +378,10 @@ func (w *world) judgeAuthority() {
 // mayBeDebited includes whoever has got some of a money that its rail has reversed. The payer's fee is taken back only for a payout
 // that its rail has rejected.
 func (w *world) mayBeDebited(m *money, account string) bool {
-	holdsReversed := (m.reversed || m.isGranted) && m.mayCredit[account] && (account != feeAccount || w.hasPayeeFee())
+	hasOnlyPayersFees := account == taxAccount || account == feeAccount && !w.hasPayeeFee()
+	holdsReversed := (m.reversed || m.isGranted) && m.mayCredit[account] && !hasOnlyPayersFees
 	isRejected := func(o *operation) bool { return o.wasRejected && w.ownerOf(o.reference) == m }
-	returnsFee := account == feeAccount && slices.ContainsFunc(w.rail.operations, isRejected)
+	returnsFee := isFeeAccount(account) && slices.ContainsFunc(w.rail.operations, isRejected)
 	return m.mayDebit[account] || holdsReversed || returnsFee
 }
 

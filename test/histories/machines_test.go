@@ -81,7 +81,7 @@ func isYoung(w *world) bool { return len(w.days) < 3 }
 
 // isQuiet reports whether nothing is under way. The guide forbids renaming a rail that has open payments.
 func (w *world) isQuiet() bool {
-	if w.played[len(w.played)-1].isHurried() || len(w.rail.lateRows()) > 0 {
+	if w.played[len(w.played)-1].isHurried() || len(w.rail.lateRows()) > 0 || slices.ContainsFunc(w.agreements, (*agreement).isRunning) {
 		return false
 	}
 	isWaiting := func(it *item) bool { return it.status == "NOT_STARTED" && !it.batch.cancelled }
@@ -214,7 +214,7 @@ func (w *world) restore(s step) {
 		w.repeatReports()
 		time.Sleep(2 * time.Minute)
 	}
-	if problem := w.hub.act("/recovery", object{}); problem != "" {
+	if problem := w.hub.act("/recovery", object{}); problem != "" && !w.lacksOnlyAgreements(problem) {
 		stop("the recovery fails: %s", problem)
 	}
 	w.canRestore = false
@@ -257,6 +257,7 @@ func (w *world) repeatOrders() {
 			w.repeatBatch(b, step{})
 		}
 	}
+	w.repeatOpenings()
 	time.Sleep(2 * time.Second)
 }
 

@@ -9,6 +9,7 @@ import (
 type payment struct {
 	ID, Kind, State, CreatedBy string
 	Currency, Grant, Reference string
+	Description                string
 	CreatedAt                  time.Time
 	Version                    int
 	Amount                     cents

@@ -16,6 +16,8 @@ type result struct {
 	findings []finding
 	// granted counts the COMMITTED payments under named grants, and takenBack their take-backs.
 	granted, takenBack int
+	// instalments counts the COMMITTED starts of agreements.
+	instalments int
 }
 
 func (r result) has(kind string) bool {
@@ -45,6 +47,7 @@ func run(t *testing.T, settings step, prepare, steps func(w *world)) (r result) 
 			}
 			r = result{played: w.played, findings: w.findings}
 			r.granted, r.takenBack = w.countGranted()
+			r.instalments = len(filter(w.payments, func(p *payment) bool { return p.State == committed && w.instalmentOf(p) != nil }))
 		}()
 		if *trace {
 			w.hub.trace = t.Logf
@@ -76,7 +79,7 @@ func replay(t *testing.T, h history, prepare func(w *world)) result {
 
 // optionalOptions are those without which a step is simpler.
 var optionalOptions = strings.Fields(
-	"systems reports payouts charges exchange rails partitions credits bank scheme starts lender operator books waits grants " +
+	"systems reports payouts charges exchange rails partitions credits bank scheme starts lender operator books waits grants products " +
 		"operators via wait only start rail row fees next meanwhile lose approval for",
 )
 

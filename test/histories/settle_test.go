@@ -16,6 +16,7 @@ func (w *world) settle() {
 	w.rail.with(func() { w.rail.next = nil })
 	w.reopenAccounts()
 	w.cores[green].with(func() { delete(w.cores[green].withdrawn, "ann") }) // She has wages to pay. The others stay empty.
+	w.finishAgreements()
 	for _, o := range slices.Clone(w.rail.operations) {
 		switch {
 		case o.isOpen() && o.bounced:

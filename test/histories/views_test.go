@@ -109,9 +109,9 @@ func (w *world) judgeOperations(p *payment) {
 
 // judgeFeeOfRejection requires that a rejected payout which reads as returned has left no fee with the tenant.
 func (w *world) judgeFeeOfRejection(p *payment) {
-	kept := p.postings()[feeAccount]
+	kept := p.postings()[feeAccount] + p.postings()[taxAccount]
 	for _, later := range w.sequelsOf(p) {
-		kept += later.postings()[feeAccount]
+		kept += later.postings()[feeAccount] + later.postings()[taxAccount]
 	}
 	if kept > 0 {
 		w.fail(owed, "a payout that its bank has rejected costs a fee", w.owners[p.ID], "%s has cost %s", p.ID, kept)

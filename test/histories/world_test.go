@@ -214,10 +214,10 @@ func newWorld(t *testing.T, settings step) *world {
 		settings: settings, rail: &provider{id: firstRail}, owners: map[string]*money{}, phones: map[string]string{}, days: []string{today()},
 		cores: map[string]*core{
 			green: newCore("ann", "bob", "shop", partner, heir, suspense, feeAccount, soldDollars, boughtEuros,
-				promotions, "ann-savings", "ann-credit", "shop-credit"),
+				promotions, "ann-savings", "ann-credit", "shop-credit", taxAccount, loanAccount),
 			blue: newCore("cat"),
 		},
-		granting: granting{wasAborted: map[string]bool{}, mayLackFlow: map[string]bool{}},
+		granting: granting{wasAborted: map[string]bool{}, mayLackFlow: map[string]bool{}, mayLackHooks: map[string]bool{}},
 		receiver: &receiver{latest: map[string]payment{}, seen: map[string]bool{}}, played: history{settings},
 		reconciling: reconciling{uploaded: map[string]string{}}, closedForGood: map[string]bool{}, working: newWorking(),
 	}
@@ -243,6 +243,7 @@ func newWorld(t *testing.T, settings step) *world {
 func (w *world) open() {
 	w.hub.start()
 	w.deployCharges()
+	w.deployProducts()
 	if got := w.hub.post(green, "/v1/webhooks", object{"url": w.urls["receiver"]}, "Idempotency-Key", "receiver"); !got.ok() {
 		stop("the webhook is refused: %s", got)
 	}
@@ -279,6 +280,7 @@ func (w *world) flags() []string {
 	tenants[green]["suspenseAccounts"] = object{"USD": suspense}
 	w.addCharges(tenants[green])
 	w.addGrants(tenants[green])
+	w.addProducts(tenants[green])
 	ofScheme := w.scheme.join(tenants[green])
 	text, err := json.Marshal([]object{tenants[green], tenants[blue]})
 	must(err)
@@ -300,7 +302,7 @@ func (w *world) newMoney(name, payer, payee string, amount cents) *money {
 	m := &money{name: name, payer: payer, payee: payee, amount: amount, offers: map[string]offer{}}
 	m.charged, m.rowsWrittenOff = map[string]cents{}, map[string]cents{}
 	m.mayDebit = map[string]bool{suspense: true}
-	m.mayCredit = map[string]bool{payer: true, payee: true, suspense: true, feeAccount: true, partner: !isWallet(payee)}
+	m.mayCredit = map[string]bool{payer: true, payee: true, suspense: true, feeAccount: true, taxAccount: true, partner: !isWallet(payee)}
 	for _, position := range []string{soldDollars, boughtEuros} {
 		m.mayDebit[position], m.mayCredit[position] = isWallet(payee), isWallet(payee)
 	}
@@ -386,6 +388,7 @@ func (w *world) observe() {
 	}
 	for range 4 { // a recovery may list a payment before its original
 		for _, p := range w.payments {
+			w.adoptInstalment(p)
 			w.adoptGranted(p)
 			if m := cmp.Or(w.owners[p.ID], w.owners[p.Links.Original], w.owners[p.Links.StartedBy], w.receiptOwner(p)); m != nil {
 				w.owners[p.ID], w.owners[p.transfer()] = m, m

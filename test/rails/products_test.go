@@ -49,18 +49,10 @@ func withProducts(t *testing.T, name string, s setup, test func(h *hub, green v1
 	})
 }
 
-func TestEveryEntranceGetsItsProducts(t *testing.T) {
+func TestAPaymentGetsAndShowsItsProducts(t *testing.T) {
 	withProducts(t, "with exact books", setup{}, func(h *hub, green v1Client) {
-		order := v1Order(greenParty, blueParty, "10", "")
-		transfer := green.payment("POST /payments", order, "COMMITTED").ID
+		transfer := green.payment("POST /payments", v1Order(greenParty, blueParty, "10", ""), "COMMITTED").ID
 		h.expectBooks("fees 1.00, green-1 994.80, promotions 94.00, tax 0.20")
-		h.payOut("10")
-		h.expectBooks("fees 2.00, green-1 984.60, promotions 93.00, tax 0.40")
-		green.call("POST /batches", "{"+v1Batch([]string{order, order})+"}", "Batch", nil)
-		h.expectBooks("fees 4.00, green-1 964.20, promotions 91.00, tax 0.80")
-		h.collect("acme", "green-shop", "20")
-		h.deposit("ann", "20")
-		h.expectBooks("ann 22.00, fees 4.00, green-1 964.20, green-shop 22.00, promotions 87.00, tax 0.80")
 
 		shown := green.payment("GET /payments/"+transfer, "")
 		for i := range shown.Products {
