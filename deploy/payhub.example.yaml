@@ -110,7 +110,7 @@ gateway:
     ca: ""
     # common names of certificates that have the roles worker and deployer
     engine: []
-    # role assignments, a list of {role, groups, certificates, memberOf, tenants, jobTypes}; all else is denied
+    # role assignments, a list of {role, groups, certificates, memberOf, tenants, jobTypes, messages, processes}; all else is denied
     roles: []
     # file of hashed API keys, which payhub apikey writes; reloaded when it changes
     apiKeys: ""

@@ -1447,6 +1447,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/webhooks/{tenant}/{id}/deliveries/{event}/resend": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Send an event to a webhook again
+         * @description The delivery is due at once, and its retries start anew. It needs no approval.
+         */
+        post: operations["resendDelivery"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/webhooks": {
         parameters: {
             query?: never;
@@ -2244,7 +2264,7 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** Requests to pay */
+        /** Requests to pay, and collections */
         get: operations["listRequests"];
         put?: never;
         /** Requests to pay as CSV */
@@ -2506,6 +2526,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/imports/{tenant}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Import a part of a file of Payment Hub EE's payments
+         * @description `payhub phee import` sends the parts in order. The first gets 409 until a second user has approved the file.
+         */
+        post: operations["importPayments"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/batches/{batchId}/reject": {
         parameters: {
             query?: never;
@@ -2644,6 +2684,7 @@ export interface components {
         Problem: {
             error: string;
             cure: string;
+            fact?: components["schemas"]["Fact"];
             /** @description of an invalid batch file */
             violations?: string[];
             sheet?: components["schemas"]["BatchSheet"];
@@ -2733,6 +2774,8 @@ export interface components {
             amount?: components["schemas"]["Amount"];
             /** @description an ABORTED refund whose rejection its place has not confirmed, or one whose flow has ended without a transfer. It stops counting, and the action needs an approver */
             despite?: string;
+            /** @description also return the payment's fees, in full */
+            returnFees?: boolean;
             /** @description the payment from whose credit the money comes, if assignments or corrections have moved it. The action needs an approver */
             holder?: string;
             /** @description the payee's tenant, for an incoming scheme payment; the id in the path is then the scheme's transfer id */
@@ -2768,6 +2811,7 @@ export interface components {
             action: components["schemas"]["Order"];
             approval?: {
                 approve: boolean;
+                leaveOut?: number[];
                 by: string;
                 subject?: string;
                 reason: string;
@@ -2833,6 +2877,10 @@ export interface components {
             attach?: components["schemas"]["Attachment"];
             /** @description decide: the operation was pending, and not in doubt */
             pending?: boolean;
+            /** @description refund: the payment's fees go back too */
+            returnFees?: boolean;
+            /** @description the numbers of the rows of a batch that are not paid */
+            leaveOut?: number[];
             /** @description confirm-move: the digest that names the new system */
             identity?: string;
             /** @description assign-break: the new owner */
@@ -3003,7 +3051,7 @@ export interface components {
             more: boolean;
             items: {
                 /** @enum {string} */
-                kind: "webhook" | "batch" | "payment";
+                kind: "webhook" | "batch" | "agreement" | "payment";
                 id: string;
                 detail: string;
             }[];
@@ -3113,6 +3161,31 @@ export interface components {
             gone?: boolean;
             /** @description transaction id of the refund */
             refundId?: string;
+            fact?: components["schemas"]["Fact"];
+        };
+        /** @description An error, a result or a note, as a code and fields. Tolerate a code that you do not know. */
+        Fact: {
+            code: string;
+            account?: string;
+            holder?: string;
+            amount?: components["schemas"]["Amount"];
+            fee?: components["schemas"]["Amount"];
+            limit?: components["schemas"]["Amount"];
+            /** @description what the account has available now and after the action; masked for a viewer */
+            accountBalance?: {
+                before: components["schemas"]["Amount"];
+                after?: components["schemas"]["Amount"];
+            };
+            count?: number;
+            /** @description the code with which an account or a payment was rejected */
+            reasonCode?: string;
+            transactionId?: string;
+            state?: string;
+        };
+        Approval: {
+            reason: string;
+            /** @description the numbers of the rows of a batch that are not paid */
+            leaveOut?: number[];
         };
         Preview: {
             kind: components["schemas"]["Kind"];
@@ -3127,6 +3200,8 @@ export interface components {
             decision?: string;
             operation?: string;
             settle?: string;
+            /** @description give it as the parameter preview, to confirm exactly this */
+            previewId?: string;
         };
         Whereabouts: {
             /** @description the credits that still have some of the money */
@@ -3162,6 +3237,8 @@ export interface components {
             account?: string;
             /** @description set for money that was paid out */
             rail?: string;
+            refundFees?: components["schemas"]["Amount"];
+            net?: components["schemas"]["Amount"];
             amount: components["schemas"]["Amount"];
         };
         RejectedRequest: {
@@ -3211,13 +3288,20 @@ export interface components {
             /** @enum {string} */
             moves: "money" | "nothing";
         };
+        EffectMovement: {
+            from: components["schemas"]["EffectParty"];
+            to: components["schemas"]["EffectParty"];
+            amount: components["schemas"]["Amount"];
+        };
         /** @description What an action does to money. An approval lapses if this has changed when the action is about to run. */
         Effect: {
-            movements?: {
-                from: components["schemas"]["EffectParty"];
-                to: components["schemas"]["EffectParty"];
-                amount: components["schemas"]["Amount"];
-            }[];
+            movements?: components["schemas"]["EffectMovement"][];
+            /** @description paid on top of the movements */
+            fees?: components["schemas"]["EffectMovement"][];
+            /** @description the approval also lapses if the fees change */
+            priced?: boolean;
+            notes?: components["schemas"]["Fact"][];
+            failure?: components["schemas"]["Fact"];
             /** @description the operations, submissions or files whose outcome it decides */
             attempts?: string[];
             warnings?: {
@@ -3307,11 +3391,12 @@ export interface components {
                 reference?: string;
                 /** @description how long a step has waited, in ms */
                 took?: number;
+                result?: components["schemas"]["Fact"];
                 until?: components["schemas"]["Time"];
                 /** @description set if the entry stands for several equal ones, or for several attempts */
                 times?: number;
             }[];
-            /** @description as in /v1, for the staff of the flow's tenant; a viewer gets no message */
+            /** @description as in /v1, of the caller's tenants; a viewer gets no message */
             failedStarts?: {
                 name: string;
                 payment?: string;
@@ -3320,8 +3405,38 @@ export interface components {
                     message: string;
                 };
             }[];
+            products?: components["schemas"]["Product"][];
             /** @description callbacks may be missing, because the engine could not be read */
             incomplete?: boolean;
+        };
+        /** @description as in /v1: a hook or a flow of the caller's tenants that has rejected the payment, charged a fee or started payments */
+        Product: {
+            /** @description the id of the process or the decision */
+            name: string;
+            /**
+             * @description absent for a flow
+             * @enum {string}
+             */
+            hook?: "screening" | "fees" | "committed";
+            /** @enum {string} */
+            side?: "payer" | "payee";
+            rejected?: boolean;
+            fee?: {
+                id: string;
+                bearer: string;
+                amount: string;
+                currency: string;
+            };
+            started?: {
+                name: string;
+                grant?: string;
+                /** @description absent if the start was rejected */
+                payment?: string;
+                amount?: string;
+                currency?: string;
+                /** @description set if the start has failed */
+                code?: string;
+            }[];
         };
         PaymentRecord: {
             /** @description oldest first, in the payment's currency */
@@ -3370,6 +3485,7 @@ export interface components {
             incomplete?: boolean;
         };
         TransferDetail: {
+            products?: components["schemas"]["Product"][];
             transactionId: string;
             processInstanceKey: components["schemas"]["Key"];
             clientRefId: string;
@@ -4310,6 +4426,17 @@ export interface components {
             reasonCode?: string;
             /** @description the payment that has the same receipt, or may have the same money */
             duplicateOf?: string;
+            /** @description the name that the rail has for the payee, if the caller has given another one */
+            holder?: string;
+            /** @description the fields of a rejection */
+            failure?: {
+                /** @enum {string} */
+                side?: "payer" | "payee";
+                debit?: components["schemas"]["Amount"];
+                fee?: components["schemas"]["Amount"];
+                /** @description of the payer's limit: hour, day, week or month */
+                period?: string;
+            };
             /** @enum {string} */
             undone?: "RETURNED" | "PARTLY_RETURNED" | "REFUNDED" | "PARTLY_REFUNDED";
         };
@@ -4569,7 +4696,7 @@ export interface components {
             /** @description the saved layout that it is read with */
             layout?: Record<string, unknown>;
             rows: number;
-            /** @description the sums of its positive and of its negative rows */
+            /** @description the sums of its positive and of its negative rows that have moved money */
             totals?: components["schemas"]["Amount"][];
             balances?: {
                 account?: string;
@@ -4862,6 +4989,9 @@ export interface components {
                 debit?: string;
                 credit?: string;
                 memo: string;
+                category?: string;
+                adjusts?: string;
+                grant?: string;
             }[];
             openWork?: components["schemas"]["SignedWork"];
             openBreaks: number;
@@ -4901,7 +5031,7 @@ export interface components {
             rejections?: components["schemas"]["RejectedRequest"][];
             others?: {
                 /** @enum {string} */
-                kind: "batches" | "actions" | "breaks" | "reconciliations";
+                kind: "batches" | "actions" | "breaks" | "reconciliations" | "keys";
                 id: string;
             }[];
         };
@@ -5142,6 +5272,8 @@ export interface components {
         Total: boolean;
         /** @description true: preview the action without executing it */
         DryRun: boolean;
+        /** @description the previewId of a dry run; the request gets 409 if it or its effect is no longer that one */
+        Preview: string;
         /** @description idempotency key of the action */
         Correlation: string;
         /** @description the operator's name, in payhub dev only; default dev */
@@ -5328,6 +5460,8 @@ export interface operations {
                 payeeTenant?: string;
                 /** @description the payer's or the payee's tenant */
                 anyTenant?: string;
+                /** @description the name or the id of an API key, or a creator such as session:ada */
+                createdBy?: string;
                 /** @description the id of the process that the payment runs */
                 flow?: string;
                 /** @description a version of that flow */
@@ -5344,7 +5478,7 @@ export interface operations {
                 payer?: string;
                 /** @description identifier of the payee */
                 payee?: string;
-                /** @description identifier of either */
+                /** @description identifier of either, or the beginning of a holder's name */
                 party?: string;
                 /** @description such as 10.50 */
                 amount?: string;
@@ -5445,6 +5579,8 @@ export interface operations {
                 payeeTenant?: string;
                 /** @description the payer's or the payee's tenant */
                 anyTenant?: string;
+                /** @description the name or the id of an API key, or a creator such as session:ada */
+                createdBy?: string;
                 /** @description the id of the process that the payment runs */
                 flow?: string;
                 /** @description a version of that flow */
@@ -5461,7 +5597,7 @@ export interface operations {
                 payer?: string;
                 /** @description identifier of the payee */
                 payee?: string;
-                /** @description identifier of either */
+                /** @description identifier of either, or the beginning of a holder's name */
                 party?: string;
                 /** @description such as 10.50 */
                 amount?: string;
@@ -6226,6 +6362,8 @@ export interface operations {
             query?: {
                 /** @description true: preview the action without executing it */
                 dryRun?: components["parameters"]["DryRun"];
+                /** @description the previewId of a dry run; the request gets 409 if it or its effect is no longer that one */
+                preview?: components["parameters"]["Preview"];
             };
             header?: {
                 /** @description idempotency key of the action */
@@ -6277,6 +6415,8 @@ export interface operations {
             query?: {
                 /** @description true: preview the action without executing it */
                 dryRun?: components["parameters"]["DryRun"];
+                /** @description the previewId of a dry run; the request gets 409 if it or its effect is no longer that one */
+                preview?: components["parameters"]["Preview"];
             };
             header?: {
                 /** @description idempotency key of the action */
@@ -6327,6 +6467,8 @@ export interface operations {
             query?: {
                 /** @description true: preview the action without executing it */
                 dryRun?: components["parameters"]["DryRun"];
+                /** @description the previewId of a dry run; the request gets 409 if it or its effect is no longer that one */
+                preview?: components["parameters"]["Preview"];
             };
             header?: {
                 /** @description idempotency key of the action */
@@ -6377,6 +6519,8 @@ export interface operations {
             query?: {
                 /** @description true: preview the action without executing it */
                 dryRun?: components["parameters"]["DryRun"];
+                /** @description the previewId of a dry run; the request gets 409 if it or its effect is no longer that one */
+                preview?: components["parameters"]["Preview"];
             };
             header?: {
                 /** @description idempotency key of the action */
@@ -6428,6 +6572,8 @@ export interface operations {
             query?: {
                 /** @description true: preview the action without executing it */
                 dryRun?: components["parameters"]["DryRun"];
+                /** @description the previewId of a dry run; the request gets 409 if it or its effect is no longer that one */
+                preview?: components["parameters"]["Preview"];
             };
             header?: {
                 /** @description idempotency key of the action */
@@ -6478,6 +6624,8 @@ export interface operations {
             query?: {
                 /** @description true: preview the action without executing it */
                 dryRun?: components["parameters"]["DryRun"];
+                /** @description the previewId of a dry run; the request gets 409 if it or its effect is no longer that one */
+                preview?: components["parameters"]["Preview"];
             };
             header?: {
                 /** @description idempotency key of the action */
@@ -6709,6 +6857,8 @@ export interface operations {
             query?: {
                 /** @description true: preview the action without executing it */
                 dryRun?: components["parameters"]["DryRun"];
+                /** @description the previewId of a dry run; the request gets 409 if it or its effect is no longer that one */
+                preview?: components["parameters"]["Preview"];
             };
             header?: {
                 /** @description idempotency key of the action */
@@ -6759,6 +6909,8 @@ export interface operations {
             query?: {
                 /** @description true: preview the action without executing it */
                 dryRun?: components["parameters"]["DryRun"];
+                /** @description the previewId of a dry run; the request gets 409 if it or its effect is no longer that one */
+                preview?: components["parameters"]["Preview"];
             };
             header?: {
                 /** @description idempotency key of the action */
@@ -6957,6 +7109,8 @@ export interface operations {
             query?: {
                 /** @description true: preview the action without executing it */
                 dryRun?: components["parameters"]["DryRun"];
+                /** @description the previewId of a dry run; the request gets 409 if it or its effect is no longer that one */
+                preview?: components["parameters"]["Preview"];
             };
             header?: {
                 /** @description idempotency key of the action */
@@ -7199,6 +7353,8 @@ export interface operations {
             query?: {
                 /** @description true: preview the action without executing it */
                 dryRun?: components["parameters"]["DryRun"];
+                /** @description the previewId of a dry run; the request gets 409 if it or its effect is no longer that one */
+                preview?: components["parameters"]["Preview"];
             };
             header?: {
                 /** @description idempotency key of the action */
@@ -7250,6 +7406,8 @@ export interface operations {
             query?: {
                 /** @description true: preview the action without executing it */
                 dryRun?: components["parameters"]["DryRun"];
+                /** @description the previewId of a dry run; the request gets 409 if it or its effect is no longer that one */
+                preview?: components["parameters"]["Preview"];
             };
             header?: {
                 /** @description idempotency key of the action */
@@ -7516,6 +7674,8 @@ export interface operations {
             query?: {
                 /** @description true: preview the action without executing it */
                 dryRun?: components["parameters"]["DryRun"];
+                /** @description the previewId of a dry run; the request gets 409 if it or its effect is no longer that one */
+                preview?: components["parameters"]["Preview"];
             };
             header?: {
                 /** @description idempotency key of the action */
@@ -7565,6 +7725,8 @@ export interface operations {
             query?: {
                 /** @description true: preview the action without executing it */
                 dryRun?: components["parameters"]["DryRun"];
+                /** @description the previewId of a dry run; the request gets 409 if it or its effect is no longer that one */
+                preview?: components["parameters"]["Preview"];
             };
             header?: {
                 /** @description idempotency key of the action */
@@ -7616,6 +7778,8 @@ export interface operations {
             query?: {
                 /** @description true: preview the action without executing it */
                 dryRun?: components["parameters"]["DryRun"];
+                /** @description the previewId of a dry run; the request gets 409 if it or its effect is no longer that one */
+                preview?: components["parameters"]["Preview"];
             };
             header?: {
                 /** @description idempotency key of the action */
@@ -7665,6 +7829,8 @@ export interface operations {
             query?: {
                 /** @description true: preview the action without executing it */
                 dryRun?: components["parameters"]["DryRun"];
+                /** @description the previewId of a dry run; the request gets 409 if it or its effect is no longer that one */
+                preview?: components["parameters"]["Preview"];
             };
             header?: {
                 /** @description idempotency key of the action */
@@ -7714,6 +7880,8 @@ export interface operations {
             query?: {
                 /** @description true: preview the action without executing it */
                 dryRun?: components["parameters"]["DryRun"];
+                /** @description the previewId of a dry run; the request gets 409 if it or its effect is no longer that one */
+                preview?: components["parameters"]["Preview"];
             };
             header?: {
                 /** @description idempotency key of the action */
@@ -7764,6 +7932,8 @@ export interface operations {
             query?: {
                 /** @description true: preview the action without executing it */
                 dryRun?: components["parameters"]["DryRun"];
+                /** @description the previewId of a dry run; the request gets 409 if it or its effect is no longer that one */
+                preview?: components["parameters"]["Preview"];
             };
             header?: {
                 /** @description idempotency key of the action */
@@ -7883,6 +8053,8 @@ export interface operations {
             query?: {
                 /** @description true: preview the action without executing it */
                 dryRun?: components["parameters"]["DryRun"];
+                /** @description the previewId of a dry run; the request gets 409 if it or its effect is no longer that one */
+                preview?: components["parameters"]["Preview"];
             };
             header?: {
                 /** @description idempotency key of the action */
@@ -7928,6 +8100,8 @@ export interface operations {
             query?: {
                 /** @description true: preview the action without executing it */
                 dryRun?: components["parameters"]["DryRun"];
+                /** @description the previewId of a dry run; the request gets 409 if it or its effect is no longer that one */
+                preview?: components["parameters"]["Preview"];
             };
             header?: {
                 /** @description idempotency key of the action */
@@ -7994,6 +8168,8 @@ export interface operations {
             query?: {
                 /** @description true: preview the action without executing it */
                 dryRun?: components["parameters"]["DryRun"];
+                /** @description the previewId of a dry run; the request gets 409 if it or its effect is no longer that one */
+                preview?: components["parameters"]["Preview"];
             };
             header?: {
                 /** @description idempotency key of the action */
@@ -8032,6 +8208,8 @@ export interface operations {
             query?: {
                 /** @description true: preview the action without executing it */
                 dryRun?: components["parameters"]["DryRun"];
+                /** @description the previewId of a dry run; the request gets 409 if it or its effect is no longer that one */
+                preview?: components["parameters"]["Preview"];
             };
             header?: {
                 /** @description idempotency key of the action */
@@ -8102,6 +8280,8 @@ export interface operations {
             query?: {
                 /** @description true: preview the action without executing it */
                 dryRun?: components["parameters"]["DryRun"];
+                /** @description the previewId of a dry run; the request gets 409 if it or its effect is no longer that one */
+                preview?: components["parameters"]["Preview"];
             };
             header?: {
                 /** @description idempotency key of the action */
@@ -8163,7 +8343,10 @@ export interface operations {
     listDeliveries: {
         parameters: {
             query?: {
+                /** @description failed includes those that are still retried */
                 state?: "pending" | "succeeded" | "failed";
+                /** @description the id of one delivery */
+                event?: string;
                 /** @description the cursor in the previous page's next */
                 after?: components["parameters"]["After"];
                 limit?: number;
@@ -8187,6 +8370,34 @@ export interface operations {
                         items: components["schemas"]["Delivery"][];
                         next?: string;
                     };
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    resendDelivery: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description the operator's name, in payhub dev only; default dev */
+                "X-Operator"?: components["parameters"]["Operator"];
+            };
+            path: {
+                tenant: string;
+                id: string;
+                event: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The delivery before the new attempt. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Delivery"];
                 };
             };
             default: components["responses"]["Problem"];
@@ -8224,6 +8435,8 @@ export interface operations {
             query?: {
                 /** @description true: preview the action without executing it */
                 dryRun?: components["parameters"]["DryRun"];
+                /** @description the previewId of a dry run; the request gets 409 if it or its effect is no longer that one */
+                preview?: components["parameters"]["Preview"];
             };
             header?: {
                 /** @description idempotency key of the action */
@@ -8285,6 +8498,8 @@ export interface operations {
             query?: {
                 /** @description true: preview the action without executing it */
                 dryRun?: components["parameters"]["DryRun"];
+                /** @description the previewId of a dry run; the request gets 409 if it or its effect is no longer that one */
+                preview?: components["parameters"]["Preview"];
             };
             header?: {
                 /** @description idempotency key of the action */
@@ -8333,6 +8548,8 @@ export interface operations {
             query?: {
                 /** @description true: preview the action without executing it */
                 dryRun?: components["parameters"]["DryRun"];
+                /** @description the previewId of a dry run; the request gets 409 if it or its effect is no longer that one */
+                preview?: components["parameters"]["Preview"];
             };
             header?: {
                 /** @description idempotency key of the action */
@@ -8382,6 +8599,8 @@ export interface operations {
             query?: {
                 /** @description true: preview the action without executing it */
                 dryRun?: components["parameters"]["DryRun"];
+                /** @description the previewId of a dry run; the request gets 409 if it or its effect is no longer that one */
+                preview?: components["parameters"]["Preview"];
             };
             header?: {
                 /** @description idempotency key of the action */
@@ -8420,7 +8639,7 @@ export interface operations {
             header?: never;
             path: {
                 tenant: string;
-                /** @description the name of the key */
+                /** @description the name or the id of the key */
                 key: string;
             };
             cookie?: never;
@@ -8444,6 +8663,8 @@ export interface operations {
             query?: {
                 /** @description true: preview the action without executing it */
                 dryRun?: components["parameters"]["DryRun"];
+                /** @description the previewId of a dry run; the request gets 409 if it or its effect is no longer that one */
+                preview?: components["parameters"]["Preview"];
             };
             header?: {
                 /** @description idempotency key of the action */
@@ -8453,7 +8674,7 @@ export interface operations {
             };
             path: {
                 tenant: string;
-                /** @description the name of the key */
+                /** @description the name or the id of the key */
                 key: string;
             };
             cookie?: never;
@@ -8481,6 +8702,8 @@ export interface operations {
             query?: {
                 /** @description true: preview the action without executing it */
                 dryRun?: components["parameters"]["DryRun"];
+                /** @description the previewId of a dry run; the request gets 409 if it or its effect is no longer that one */
+                preview?: components["parameters"]["Preview"];
             };
             header?: {
                 /** @description idempotency key of the action */
@@ -8516,6 +8739,8 @@ export interface operations {
             query?: {
                 /** @description true: preview the action without executing it */
                 dryRun?: components["parameters"]["DryRun"];
+                /** @description the previewId of a dry run; the request gets 409 if it or its effect is no longer that one */
+                preview?: components["parameters"]["Preview"];
             };
             header?: {
                 /** @description idempotency key of the action */
@@ -8549,6 +8774,8 @@ export interface operations {
             query?: {
                 /** @description true: preview the action without executing it */
                 dryRun?: components["parameters"]["DryRun"];
+                /** @description the previewId of a dry run; the request gets 409 if it or its effect is no longer that one */
+                preview?: components["parameters"]["Preview"];
             };
             header?: {
                 /** @description idempotency key of the action */
@@ -8585,6 +8812,8 @@ export interface operations {
             query?: {
                 /** @description true: preview the action without executing it */
                 dryRun?: components["parameters"]["DryRun"];
+                /** @description the previewId of a dry run; the request gets 409 if it or its effect is no longer that one */
+                preview?: components["parameters"]["Preview"];
             };
             header?: {
                 /** @description idempotency key of the action */
@@ -8621,6 +8850,8 @@ export interface operations {
             query?: {
                 /** @description true: preview the action without executing it */
                 dryRun?: components["parameters"]["DryRun"];
+                /** @description the previewId of a dry run; the request gets 409 if it or its effect is no longer that one */
+                preview?: components["parameters"]["Preview"];
             };
             header?: {
                 /** @description idempotency key of the action */
@@ -8718,6 +8949,8 @@ export interface operations {
             query?: {
                 /** @description true: preview the action without executing it */
                 dryRun?: components["parameters"]["DryRun"];
+                /** @description the previewId of a dry run; the request gets 409 if it or its effect is no longer that one */
+                preview?: components["parameters"]["Preview"];
             };
             header?: {
                 /** @description idempotency key of the action */
@@ -8755,6 +8988,8 @@ export interface operations {
             query?: {
                 /** @description true: preview the action without executing it */
                 dryRun?: components["parameters"]["DryRun"];
+                /** @description the previewId of a dry run; the request gets 409 if it or its effect is no longer that one */
+                preview?: components["parameters"]["Preview"];
             };
             header?: {
                 /** @description idempotency key of the action */
@@ -8835,6 +9070,8 @@ export interface operations {
             query?: {
                 /** @description true: preview the action without executing it */
                 dryRun?: components["parameters"]["DryRun"];
+                /** @description the previewId of a dry run; the request gets 409 if it or its effect is no longer that one */
+                preview?: components["parameters"]["Preview"];
             };
             header?: {
                 /** @description idempotency key of the action */
@@ -8929,6 +9166,8 @@ export interface operations {
             query?: {
                 /** @description true: preview the action without executing it */
                 dryRun?: components["parameters"]["DryRun"];
+                /** @description the previewId of a dry run; the request gets 409 if it or its effect is no longer that one */
+                preview?: components["parameters"]["Preview"];
             };
             header?: {
                 /** @description idempotency key of the action */
@@ -8967,6 +9206,8 @@ export interface operations {
             query?: {
                 /** @description true: preview the action without executing it */
                 dryRun?: components["parameters"]["DryRun"];
+                /** @description the previewId of a dry run; the request gets 409 if it or its effect is no longer that one */
+                preview?: components["parameters"]["Preview"];
             };
             header?: {
                 /** @description idempotency key of the action */
@@ -9017,6 +9258,8 @@ export interface operations {
             query?: {
                 /** @description true: preview the action without executing it */
                 dryRun?: components["parameters"]["DryRun"];
+                /** @description the previewId of a dry run; the request gets 409 if it or its effect is no longer that one */
+                preview?: components["parameters"]["Preview"];
             };
             header?: {
                 /** @description idempotency key of the action */
@@ -9060,6 +9303,8 @@ export interface operations {
             query?: {
                 /** @description true: preview the action without executing it */
                 dryRun?: components["parameters"]["DryRun"];
+                /** @description the previewId of a dry run; the request gets 409 if it or its effect is no longer that one */
+                preview?: components["parameters"]["Preview"];
             };
             header?: {
                 /** @description idempotency key of the action */
@@ -9184,6 +9429,8 @@ export interface operations {
             query?: {
                 /** @description true: preview the action without executing it */
                 dryRun?: components["parameters"]["DryRun"];
+                /** @description the previewId of a dry run; the request gets 409 if it or its effect is no longer that one */
+                preview?: components["parameters"]["Preview"];
             };
             header?: {
                 /** @description idempotency key of the action */
@@ -9225,6 +9472,8 @@ export interface operations {
             query?: {
                 /** @description true: preview the action without executing it */
                 dryRun?: components["parameters"]["DryRun"];
+                /** @description the previewId of a dry run; the request gets 409 if it or its effect is no longer that one */
+                preview?: components["parameters"]["Preview"];
             };
             header?: {
                 /** @description idempotency key of the action */
@@ -9261,6 +9510,8 @@ export interface operations {
             query?: {
                 /** @description true: preview the action without executing it */
                 dryRun?: components["parameters"]["DryRun"];
+                /** @description the previewId of a dry run; the request gets 409 if it or its effect is no longer that one */
+                preview?: components["parameters"]["Preview"];
             };
             header?: {
                 /** @description idempotency key of the action */
@@ -9297,6 +9548,8 @@ export interface operations {
             query?: {
                 /** @description true: preview the action without executing it */
                 dryRun?: components["parameters"]["DryRun"];
+                /** @description the previewId of a dry run; the request gets 409 if it or its effect is no longer that one */
+                preview?: components["parameters"]["Preview"];
             };
             header?: {
                 /** @description idempotency key of the action */
@@ -9339,6 +9592,8 @@ export interface operations {
             query?: {
                 /** @description true: preview the action without executing it */
                 dryRun?: components["parameters"]["DryRun"];
+                /** @description the previewId of a dry run; the request gets 409 if it or its effect is no longer that one */
+                preview?: components["parameters"]["Preview"];
             };
             header?: {
                 /** @description idempotency key of the action */
@@ -9389,6 +9644,8 @@ export interface operations {
             query?: {
                 /** @description true: preview the action without executing it */
                 dryRun?: components["parameters"]["DryRun"];
+                /** @description the previewId of a dry run; the request gets 409 if it or its effect is no longer that one */
+                preview?: components["parameters"]["Preview"];
             };
             header?: {
                 /** @description idempotency key of the action */
@@ -9438,6 +9695,8 @@ export interface operations {
             query?: {
                 /** @description true: preview the action without executing it */
                 dryRun?: components["parameters"]["DryRun"];
+                /** @description the previewId of a dry run; the request gets 409 if it or its effect is no longer that one */
+                preview?: components["parameters"]["Preview"];
             };
             header?: {
                 /** @description idempotency key of the action */
@@ -9487,6 +9746,8 @@ export interface operations {
             query?: {
                 /** @description true: preview the action without executing it */
                 dryRun?: components["parameters"]["DryRun"];
+                /** @description the previewId of a dry run; the request gets 409 if it or its effect is no longer that one */
+                preview?: components["parameters"]["Preview"];
             };
             header?: {
                 /** @description idempotency key of the action */
@@ -9539,6 +9800,8 @@ export interface operations {
             query?: {
                 /** @description true: preview the action without executing it */
                 dryRun?: components["parameters"]["DryRun"];
+                /** @description the previewId of a dry run; the request gets 409 if it or its effect is no longer that one */
+                preview?: components["parameters"]["Preview"];
             };
             header?: {
                 /** @description idempotency key of the action */
@@ -9589,6 +9852,8 @@ export interface operations {
             query?: {
                 /** @description true: preview the action without executing it */
                 dryRun?: components["parameters"]["DryRun"];
+                /** @description the previewId of a dry run; the request gets 409 if it or its effect is no longer that one */
+                preview?: components["parameters"]["Preview"];
             };
             header?: {
                 /** @description idempotency key of the action */
@@ -9636,7 +9901,12 @@ export interface operations {
     };
     approveAction: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description true: preview the action without executing it */
+                dryRun?: components["parameters"]["DryRun"];
+                /** @description the previewId of a dry run; the request gets 409 if it or its effect is no longer that one */
+                preview?: components["parameters"]["Preview"];
+            };
             header?: {
                 /** @description the operator's name, in payhub dev only; default dev */
                 "X-Operator"?: components["parameters"]["Operator"];
@@ -9653,7 +9923,7 @@ export interface operations {
                  *       "reason": "confirmed by the customer"
                  *     }
                  */
-                "application/json": components["schemas"]["Why"];
+                "application/json": components["schemas"]["Approval"];
             };
         };
         responses: {
@@ -9663,7 +9933,7 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/json": components["schemas"]["Action"];
+                    "application/json": components["schemas"]["Action"] | components["schemas"]["Preview"];
                 };
             };
             /** @description Accepted and durably stored; the action is running or pending approval */
@@ -9766,7 +10036,7 @@ export interface operations {
                 transactionId?: string;
                 /** @description COMPLETED, FAILED, IN_PROGRESS or UNKNOWN */
                 status?: string;
-                /** @description of a request to pay: RECEIVED, IN_PROGRESS, ACCEPTED or REJECTED */
+                /** @description of a request to pay: RECEIVED, IN_PROGRESS, ACCEPTED, REJECTED, FAILED or UNKNOWN */
                 state?: string;
                 /** @description yyyy-MM-dd HH:mm:ss in UTC */
                 startFrom?: string;
@@ -9778,7 +10048,7 @@ export interface operations {
                 sortedBy?: string;
                 /** @description ASC or DESC */
                 sortedOrder?: string;
-                /** @description identifier of either */
+                /** @description identifier of either, or the beginning of a holder's name */
                 partyId?: string;
                 /** @description such as MSISDN */
                 partyIdType?: string;
@@ -9827,7 +10097,7 @@ export interface operations {
                 startFrom?: string;
                 /** @description yyyy-MM-dd HH:mm:ss in UTC */
                 startTo?: string;
-                /** @description RECEIVED, IN_PROGRESS, ACCEPTED or REJECTED */
+                /** @description RECEIVED, IN_PROGRESS, ACCEPTED, REJECTED, FAILED or UNKNOWN */
                 state?: string;
             };
             header: {
@@ -10260,6 +10530,8 @@ export interface operations {
             query?: {
                 /** @description true: preview the action without executing it */
                 dryRun?: components["parameters"]["DryRun"];
+                /** @description the previewId of a dry run; the request gets 409 if it or its effect is no longer that one */
+                preview?: components["parameters"]["Preview"];
             };
             header?: {
                 /** @description idempotency key of the action */
@@ -10279,9 +10551,7 @@ export interface operations {
                  *       "reason": "the wages for May"
                  *     }
                  */
-                "application/json": {
-                    reason: string;
-                };
+                "application/json": components["schemas"]["Approval"];
             };
         };
         responses: {
@@ -10295,6 +10565,8 @@ export interface operations {
             query?: {
                 /** @description true: preview the action without executing it */
                 dryRun?: components["parameters"]["DryRun"];
+                /** @description the previewId of a dry run; the request gets 409 if it or its effect is no longer that one */
+                preview?: components["parameters"]["Preview"];
             };
             header?: {
                 /** @description idempotency key of the action */
@@ -10314,14 +10586,51 @@ export interface operations {
                  *       "reason": "the wages for May"
                  *     }
                  */
-                "application/json": {
-                    reason: string;
-                };
+                "application/json": components["schemas"]["Approval"];
             };
         };
         responses: {
             200: components["responses"]["AccountAction"];
             202: components["responses"]["AccountAction"];
+            default: components["responses"]["Problem"];
+        };
+    };
+    importPayments: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description the operator's name, in payhub dev only; default dev */
+                "X-Operator"?: components["parameters"]["Operator"];
+            };
+            path: {
+                tenant: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": {
+                    /** @description The file's checksum and counts, in the first part. */
+                    summary?: Record<string, unknown>;
+                    rows: Record<string, unknown>[];
+                    /** @description The hash that covers the remaining parts. */
+                    next: string;
+                };
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": {
+                        /** @description The rows that take the place of an earlier row with their id. */
+                        replaced?: number;
+                    };
+                };
+            };
             default: components["responses"]["Problem"];
         };
     };
