@@ -81,7 +81,7 @@ func (d *inboxDouble) taken() []string {
 	return d.ids
 }
 
-// ServeHTTP takes a message as docs/concepts/inbound-messages.md says.
+// ServeHTTP takes a message as docs/concepts/payment-lifecycle.md says.
 func (d *inboxDouble) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	d.mu.Lock()
 	defer d.mu.Unlock()

@@ -9,7 +9,7 @@ func TestPackagesHaveTheManual(t *testing.T) {
 		t.Fatal(installed.err)
 	}
 	files := []string{
-		"CHANGELOG.md", "docs/concepts/inbound-messages.md", "docs/images/console-demo.png", "hub/internal/clients/v1/rest/openapi.yaml",
+		"CHANGELOG.md", "docs/concepts/payment-lifecycle.md", "docs/images/console-demo.png", "hub/internal/clients/v1/rest/openapi.yaml",
 	}
 	for _, file := range files {
 		if len(installed.entries["usr/share/doc/payhub/"+file].content) == 0 {

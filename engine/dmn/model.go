@@ -1,7 +1,7 @@
 // Package dmn reads and evaluates decision models (DMN 1.1 to 1.5).
 //
 // [Parse] compiles a resource into a [Model] once; [Model.Evaluate] evaluates one of its decisions. In the Camunda profile
-// both follow Zeebe 8.8, and in the DMN profile the standard. docs/reference/dmn.md lists the differences.
+// both follow Zeebe 8.8, and in the DMN profile the standard. docs/reference/bpmn.md lists the differences.
 //
 // The package is pure: time, randomness and the budget come from the [feel.Env], and imported models from [Options].
 //

@@ -13,7 +13,7 @@ import (
 )
 
 // secretInputsHeader tells a worker which secret references in a job's variables were written by the model's author
-// (docs/reference/connector-protocol.md). It is a header because callers can set any variable, and no header.
+// (docs/tutorials/write-a-connector.md). It is a header because callers can set any variable, and no header.
 const secretInputsHeader = "secretInputs"
 
 // maxSecretScopes bounds how many enclosing scopes and call activities are searched for references.

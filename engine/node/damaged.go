@@ -18,7 +18,7 @@ import (
 const damageNote = "damaged.txt"
 
 // repairPage says what a person can do about damage.
-const repairPage = "docs/guides/operate/repair-a-partition.md"
+const repairPage = "docs/guides/operate/backup.md"
 
 var errSingleDamaged = errors.New("a single node needs its backup")
 

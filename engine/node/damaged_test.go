@@ -190,7 +190,7 @@ func TestDamagedDataThatNobodyElseHasIsNotReplaced(t *testing.T) {
 	}
 	for range 2 {
 		err := <-w.begin(0)[0]
-		for _, want := range []string{"an entry was wrong", "restore it from a backup", "docs/guides/operate/repair-a-partition.md", "remove " + note} {
+		for _, want := range []string{"an entry was wrong", "restore it from a backup", "docs/guides/operate/backup.md", "remove " + note} {
 			if err == nil || !strings.Contains(err.Error(), want) {
 				t.Errorf("the node starts with %v; expected %q", err, want)
 			}

@@ -31,7 +31,7 @@ func (n *Node) keepRoom(ctx context.Context, now, last Space) {
 		return
 	}
 	log.Error("an exporter was disabled to keep accepting work: the log kept for it was about to fill the disk. Its destination lacks the records that were not " +
-		"delivered, and gets nothing until an operator enables the exporter (see docs/reference/exporters.md)")
+		"delivered, and gets nothing until an operator enables the exporter (see docs/guides/integrate/audit.md)")
 }
 
 // burden is the exporter that the most of the log is kept for; "" if giving it up gives back less than worth, because the log

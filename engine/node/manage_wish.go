@@ -72,7 +72,7 @@ func (n *Node) wish(now *placement.Configuration, w Wish) (placement.Wish, error
 		if _, known := now.Partition(w.Leave.Partition); known {
 			if err := n.askLeader(n.ctx, w.Leave.Partition, manageMembers, memberRequest{Partition: w.Leave.Partition}, nil); err != nil {
 				return nil, refuse(FaultConflict, "partition %d has no responding leader: %v (try again; if most of its replicas are lost or corrupt, "+
-					"the others cannot replace them: docs/guides/operate/repair-a-partition.md)", w.Leave.Partition, err)
+					"the others cannot replace them: docs/guides/operate/backup.md)", w.Leave.Partition, err)
 			}
 		}
 		return placement.Leave{Partition: w.Leave.Partition, Node: w.Leave.Node}, nil

@@ -18,7 +18,7 @@ func inTwoZones(c *Config) {
 	}
 }
 
-// The rehearsal of docs/guides/operate/recover-a-region.md.
+// The rehearsal of docs/guides/operate/backup.md.
 func TestARegionIsLostAndTheOtherGoesOn(t *testing.T) {
 	w := newWorld(t, shape{nodes: 4, partitions: 2, factor: 4, change: inTwoZones})
 	w.deploy(w.node(0))

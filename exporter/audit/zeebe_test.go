@@ -13,7 +13,7 @@ import (
 )
 
 // notThere are members of Zeebe's records that payhub leaves out, and "=" those that say something else: the versions
-// of records, and who was authorized, which is nobody in particular in either. docs/reference/audit-stream.md names them all.
+// of records, and who was authorized, which is nobody in particular in either. docs/guides/integrate/audit.md names them all.
 var notThere = map[string]string{
 	"value.elementInstancePath": "", "value.processDefinitionPath": "", "value.callingElementPath": "", "value.result": "",
 	"value.jobs[].result": "", "value.jobs[].jobKind": "", "value.jobs[].jobListenerEventType": "", "value.jobs[].changedAttributes": "", "value.jobs[].jobToUserTaskMigration": "",
@@ -22,7 +22,7 @@ var notThere = map[string]string{
 	"recordVersion": "=", "authorizations": "=",
 }
 
-// unsampled are the value types of which there is no sample. docs/reference/audit-stream.md names them.
+// unsampled are the value types of which there is no sample. docs/guides/integrate/audit.md names them.
 var unsampled = map[string]bool{
 	"ERROR": true, "PROCESS_INSTANCE_RESULT": true, "COMMAND_DISTRIBUTION": true,
 	"AD_HOC_SUB_PROCESS_INSTRUCTION": true, "CONDITIONAL_SUBSCRIPTION": true, "CONDITIONAL_EVALUATION": true,
@@ -64,7 +64,7 @@ func TestRecordsAreWrittenAsZeebeWritesThem(t *testing.T) {
 }
 
 func TestWhatDiffersFromZeebeIsSaid(t *testing.T) {
-	page, err := os.ReadFile("../../docs/reference/audit-stream.md")
+	page, err := os.ReadFile("../../docs/guides/integrate/audit.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -72,7 +72,7 @@ func TestWhatDiffersFromZeebeIsSaid(t *testing.T) {
 	differs, _, _ = strings.Cut(differs, "\n## ")
 	for path := range notThere {
 		if name := path[strings.LastIndex(path, ".")+1:]; !strings.Contains(differs, "`"+name+"`") {
-			t.Errorf("docs/reference/audit-stream.md does not say how %s differs", path)
+			t.Errorf("docs/guides/integrate/audit.md does not say how %s differs", path)
 		}
 	}
 }

@@ -1,6 +1,6 @@
 // Package elasticsearch writes the audit stream into indexes of Elasticsearch (7.10 and later) or OpenSearch, with the
 // names, fields and templates of Zeebe's exporter, so that boards and queries made for that find what they look for
-// (docs/reference/exporters.md).
+// (docs/guides/integrate/audit.md).
 //
 // This package is not part of the supported API, and may change in any release.
 package elasticsearch

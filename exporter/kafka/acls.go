@@ -40,7 +40,7 @@ func (s *sink) checkACLs(names ...string) error {
 		return nil
 	}
 	slices.Sort(missing)
-	return fmt.Errorf("the Kafka user lacks the ACLs %s (docs/reference/audit-stream.md lists all that it needs)", strings.Join(missing, ", "))
+	return fmt.Errorf("the Kafka user lacks the ACLs %s (docs/guides/integrate/audit.md lists all that it needs)", strings.Join(missing, ", "))
 }
 
 // aclHint names the ACL behind a coordinator's authorization error; "" for any other error.

@@ -12,7 +12,7 @@ import (
 	"github.com/payhub/payhub/exporter/kafka"
 )
 
-// The ACLs are those that docs/reference/audit-stream.md lists for exactly-once delivery.
+// The ACLs are those that docs/guides/integrate/audit.md lists for exactly-once delivery.
 func TestAMissingACLIsNamedAtTheStart(t *testing.T) {
 	allow := func(resource kmsg.ACLResourceType, operation kmsg.ACLOperation) kfake.ACL {
 		return kfake.ACL{Resource: resource, Name: "payhub", Pattern: kmsg.ACLResourcePatternTypePrefixed, Operation: operation, Allow: true}

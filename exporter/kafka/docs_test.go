@@ -15,7 +15,7 @@ import (
 
 // TestThePageShowsRecordsAsTheyAre compares the members of each example with those that payhub writes.
 func TestThePageShowsRecordsAsTheyAre(t *testing.T) {
-	page, err := os.ReadFile("../../docs/reference/audit-stream.md")
+	page, err := os.ReadFile("../../docs/guides/integrate/audit.md")
 	if err != nil {
 		t.Fatal(err)
 	}

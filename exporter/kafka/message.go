@@ -10,7 +10,7 @@ import (
 	"github.com/payhub/payhub/exporter/audit"
 )
 
-// The headers of each record; see docs/reference/audit-stream.md.
+// The headers of each record; see docs/guides/integrate/audit.md.
 const (
 	HeaderPartition = "payhub-partition"
 	HeaderPosition  = "payhub-position"

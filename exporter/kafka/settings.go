@@ -37,7 +37,7 @@ type Settings struct {
 	Delivery string `koanf:"delivery"`
 	// TransactionalID begins the ids of transactions and of the group that keeps how far they came: payhub.
 	TransactionalID string `koanf:"transactionalId"`
-	// Format is what the values of messages are: json, protobuf or avro; see docs/reference/audit-stream.md.
+	// Format is what the values of messages are: json, protobuf or avro; see docs/guides/integrate/audit.md.
 	Format string `koanf:"format"`
 	// Registry holds the schema of protobuf and avro; avro needs one.
 	Registry *Registry `koanf:"registry"`

@@ -101,7 +101,7 @@ func TestDamagedFiles(t *testing.T) {
 		{"node.json", "", []string{"node.json", "missing", "restore"}},
 		{"ledger-greenbank.db", "garbage", []string{"ledger-greenbank.db", "not a database", "backup"}},
 		{"operations.db", "garbage", []string{"operations.db", "not a database", "move it away"}},
-		{"partitions/1/state/CURRENT", "garbage", []string{"partitions/1/state", "docs/guides/operate/repair-a-partition.md"}},
+		{"partitions/1/state/CURRENT", "garbage", []string{"partitions/1/state", "docs/guides/operate/backup.md"}},
 	} {
 		path := filepath.Join(p.Data, c.file)
 		before, err := os.ReadFile(path)

@@ -50,7 +50,7 @@ func TestPythonClientParsesEveryRoute(t *testing.T) {
 
 // servedRoutes reads the reference, which a test of the package rest compares with the code.
 func servedRoutes(t *testing.T) (routes []string) {
-	text, err := os.ReadFile("../../docs/reference/rest-v2.md")
+	text, err := os.ReadFile("../../docs/compatibility/zeebe.md")
 	if err != nil {
 		t.Fatal(err)
 	}

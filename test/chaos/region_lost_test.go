@@ -11,7 +11,7 @@ import (
 	"github.com/payhub/payhub/test/chaos/fleet"
 )
 
-// TestRegionLost goes through docs/guides/operate/recover-a-region.md with real processes, under load: both nodes of a zone are killed, the
+// TestRegionLost goes through docs/guides/operate/backup.md with real processes, under load: both nodes of a zone are killed, the
 // others say that they cannot go on, and refuse; payhub's own command has them go on, and the lost ones come back as new nodes.
 func TestRegionLost(t *testing.T) {
 	onlyLong(t)

@@ -21,7 +21,7 @@ import (
 // next is the version of the program that nodes are upgraded to: the same code with another name.
 const next = "1.0.1-next"
 
-// TestARollingUpgradeFailsNoRequest replaces the program of node after node, as docs/guides/operate/upgrade.md says it, while clients start
+// TestARollingUpgradeFailsNoRequest replaces the program of node after node, as docs/guides/operate/cluster.md says it, while clients start
 // instances and workers serve jobs; then it goes back to the program of before in the same way.
 func TestARollingUpgradeFailsNoRequest(t *testing.T) {
 	before := executable.Path(t)

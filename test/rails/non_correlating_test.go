@@ -49,7 +49,7 @@ func (p openPayout) expectPaidOnce() {
 	p.expectAt("/api/v1/inbox?open=true", `"items":[]`)
 }
 
-// The numbers are those of docs/concepts/inbound-messages.md. N1 is TestADFSPMovesToANewHubWithPayoutsOpen.
+// The numbers are those of docs/concepts/payment-lifecycle.md. N1 is TestADFSPMovesToANewHubWithPayoutsOpen.
 func TestNonCorrelatingCallbacks(t *testing.T) {
 	for _, c := range []struct {
 		name string

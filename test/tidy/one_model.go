@@ -12,7 +12,7 @@ var (
 		`(?i)without\s+legs|\b(old|older|released|legacy)\s+flows?\b|\bdata\s+format|\blocal-transfer\b|compatibility/`)
 	userPages = []string{"README.md", "docs/concepts", "docs/glossary.md", "docs/guides", "docs/reference", "docs/tutorials"}
 	// pagesOfBothModels are for users who bring an installation with them, or are generated from everything that the binary has.
-	pagesOfBothModels = []string{"docs/guides/operate/upgrade.md", "docs/reference/configuration.md"}
+	pagesOfBothModels = []string{"docs/guides/operate/cluster.md", "docs/reference/configuration.md"}
 )
 
 // checkOneModel keeps flows without legs and data formats off the pages that a new user reads.

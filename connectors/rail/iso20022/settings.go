@@ -21,7 +21,7 @@ import (
 	"github.com/payhub/payhub/internal/platform/postal"
 )
 
-// Settings are the keys of a rail of the kind iso20022. docs/reference/iso20022-rail.md describes them.
+// Settings are the keys of a rail of the kind iso20022. docs/guides/operate/pay-through-a-bank.md describes them.
 type Settings struct {
 	Account Account `koanf:"account" setting:"public"`
 	// Version is pain.001.001.09, the default, or pain.001.001.03.

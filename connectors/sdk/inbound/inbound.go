@@ -143,7 +143,7 @@ func (c *Callbacks) about(path string) (About, bool) {
 	return a, hmac.Equal([]byte(c.code(a)), []byte(part[3]))
 }
 
-// message is what the hub takes, see docs/concepts/inbound-messages.md.
+// message is what the hub takes, see docs/concepts/payment-lifecycle.md.
 type message struct {
 	Tenant    string          `json:"tenant"`
 	Channel   string          `json:"channel"`

@@ -77,7 +77,7 @@ storage:
   streams: ""
 
 # While this is enabled, no node runs, and each install or upgrade restores all data volumes from config.backup.store.
-# docs/guides/operate/kubernetes.md has the steps.
+# docs/guides/operate/production.md has the steps.
 restore:
   enabled: false
   # A Secret with audit.pub and, for encrypted backups, backup-key.txt.

@@ -65,7 +65,7 @@ func actOnPartitions(_ *server, c Cluster, r *http.Request) (int, any, error) {
 	case "takeSnapshot":
 		err = c.TakeSnapshots()
 	case "prepareUpgrade":
-		err = &notServedError{"payhub needs no preparation: stop the node, start the new version (docs/guides/operate/upgrade.md)"}
+		err = &notServedError{"payhub needs no preparation: stop the node, start the new version (docs/guides/operate/cluster.md)"}
 	default:
 		err = &node.RefusedError{Fault: node.FaultUnknown, Text: "there is no action " + action +
 			" (there are pauseProcessing, resumeProcessing, pauseExporting, resumeExporting, takeSnapshot)"}

@@ -9,15 +9,15 @@ import (
 	"testing"
 )
 
-// The tables of docs/reference/rest-v2.md name exactly the operations that are served, and those that are refused with their reasons.
+// The tables of docs/compatibility/zeebe.md name exactly the operations that are served, and those that are refused with their reasons.
 func TestDocumentedOperations(t *testing.T) {
-	text, err := os.ReadFile("../../../docs/reference/rest-v2.md")
+	text, err := os.ReadFile("../../../docs/compatibility/zeebe.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	there, absent, found := strings.Cut(string(text), "\n## Not available\n")
 	if !found {
-		t.Fatal("docs/reference/rest-v2.md has no section \"Not available\"")
+		t.Fatal("docs/compatibility/zeebe.md has no section \"Not available\"")
 	}
 	var documented, wanted []string
 	for _, row := range regexp.MustCompile("(?m)^\\| `([A-Z]+ /[^`]*)` \\|").FindAllStringSubmatch(there, -1) {
@@ -40,12 +40,12 @@ func same(t *testing.T, what string, wanted, documented []string) {
 	t.Helper()
 	for _, w := range wanted {
 		if !slices.Contains(documented, w) {
-			t.Errorf("%s, but not in docs/reference/rest-v2.md: %s", what, w)
+			t.Errorf("%s, but not in docs/compatibility/zeebe.md: %s", what, w)
 		}
 	}
 	for _, d := range documented {
 		if !slices.Contains(wanted, d) {
-			t.Errorf("in docs/reference/rest-v2.md, but not %s: %s", what, d)
+			t.Errorf("in docs/compatibility/zeebe.md, but not %s: %s", what, d)
 		}
 	}
 }

@@ -86,7 +86,7 @@ func TestWrongRequests(t *testing.T) {
 	}
 	expectProblem(t, "runtime instructions", send(handler, "POST /v2/process-instances", `{"runtimeInstructions":[{"type":"X"}]}`), 400, "INVALID_ARGUMENT", "type is")
 	expectProblem(t, "a long body", send(handler, "POST /v2/messages/publication", strings.Repeat(" ", maxBody+1)), 413, "INVALID_ARGUMENT", "4 MiB")
-	expectProblem(t, "no operation", send(handler, "GET /v2/nothing", ""), 404, "NOT_FOUND", "docs/reference/rest-v2.md")
+	expectProblem(t, "no operation", send(handler, "GET /v2/nothing", ""), 404, "NOT_FOUND", "docs/compatibility/zeebe.md")
 	expectProblem(t, "no store", send(handler, "POST /v2/jobs/search", ""), 503, "UNAVAILABLE", "there is no store")
 
 	r := httptest.NewRequest("POST", "/v2/messages/publication", strings.NewReader(`{"name":"m"}`))

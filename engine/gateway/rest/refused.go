@@ -9,7 +9,7 @@ type refusal struct {
 	why    string
 }
 
-// refused lists them; docs/reference/rest-v2.md shows the same list.
+// refused lists them; docs/compatibility/zeebe.md shows the same list.
 var refused = []refusal{
 	{"", "/documents", "the engine keeps no documents: put a reference to them into a variable"},
 	{"GET", "/system/usage-metrics", "usage is not metered; /metrics of the management listener counts instances"},

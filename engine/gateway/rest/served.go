@@ -8,7 +8,7 @@ type served struct {
 	do           operation
 }
 
-// served lists all of them; docs/reference/rest-v2.md shows the same list.
+// served lists all of them; docs/compatibility/zeebe.md shows the same list.
 func (a *api) served() []served {
 	return slices.Concat([]served{
 		{"GET", "/topology", a.getTopology},

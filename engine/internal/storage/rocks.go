@@ -73,7 +73,7 @@ func openRocks(dir string, o Options) (*rocks, error) {
 	if err != nil {
 		r.freeOptions()
 		return nil, fmt.Errorf("storage: open the state in %s: %w (if the files are damaged: "+
-			"docs/guides/operate/repair-a-partition.md)", dir, err)
+			"docs/guides/operate/backup.md)", dir, err)
 	}
 	r.db = db
 	r.read = grocksdb.NewDefaultReadOptions()

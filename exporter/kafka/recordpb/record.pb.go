@@ -4,7 +4,7 @@
 // 	protoc        v3.21.12
 // source: exporter/kafka/recordpb/record.proto
 
-// Records of the audit stream, as payhub writes them to Kafka with format: protobuf. docs/reference/audit-stream.md says what they mean.
+// Records of the audit stream, as payhub writes them to Kafka with format: protobuf. docs/guides/integrate/audit.md says what they mean.
 //
 // Every member of the JSON has a field of the same name. A field whose name ends in _json holds JSON text: what is in it has no
 // schema. What is not set is -1 for keys and "" for texts, as in the JSON. Fields and messages are added, never changed or reused.

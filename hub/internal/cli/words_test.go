@@ -74,7 +74,7 @@ func TestAnErrorNamesWhatWasTyped(t *testing.T) {
 		lacking = `404 {"error":"/api/v1/transfers/nope/refund was not found"}`
 	)
 	invalid := func(text string) string {
-		return `400 {"error":"` + text + `","cure":"see docs/reference/operations-api.md"}`
+		return `400 {"error":"` + text + `","cure":"see docs/guides/operate/work.md"}`
 	}
 	ofOrder := invalid("from.id must be a phone number; amount must be a decimal number")
 	responses := map[string]string{

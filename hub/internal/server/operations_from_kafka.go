@@ -17,11 +17,11 @@ import (
 func fillFromKafka(ctx context.Context, n *node, store *ops.Store) (func() export.Exporter, error) {
 	settings, err := kafkaExporter(ctx, n.Loaded, func(text string) { n.log.Warn(text) })
 	if err != nil {
-		return nil, usage("configuration", "operations.source is kafka: "+err.Error(), "see docs/guides/operate/operations-store.md")
+		return nil, usage("configuration", "operations.source is kafka: "+err.Error(), "see docs/guides/operate/cluster.md")
 	}
 	reader, err := kafka.NewReader(settings)
 	if err != nil {
-		return nil, usage("configuration", "operations.source is kafka, but its exporter cannot be used: "+err.Error(), "see docs/reference/exporters.md")
+		return nil, usage("configuration", "operations.source is kafka, but its exporter cannot be used: "+err.Error(), "see docs/guides/integrate/audit.md")
 	}
 	source := &opsstore.Topics{Store: store, Connect: reader.Connect, Names: reader.Topics, JSON: reader.JSON, Log: n.log.With("part", "operations store")}
 	n.background(source.Run)

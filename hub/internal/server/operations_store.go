@@ -12,7 +12,7 @@ import (
 // openStore opens the operations store, or returns nil if the node has none. A node without an engine can read only a PostgreSQL store,
 // which the engine's nodes fill.
 func openStore(ctx context.Context, n *node) (*ops.Store, error) {
-	address, hint := n.Operations.Store, "see docs/guides/operate/operations-store.md"
+	address, hint := n.Operations.Store, "see docs/guides/operate/cluster.md"
 	switch {
 	case address == "none", address == "sqlite" && !n.HasRole("engine"):
 		return nil, nil

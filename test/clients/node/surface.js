@@ -120,7 +120,7 @@ ${searches.join('\n')}
 
 ## Missing operations
 
-The [reference](../../docs/reference/rest-v2.md#not-available) gives the reasons.
+The [reference](../../docs/compatibility/zeebe.md#not-available) gives the reasons.
 
 | Path | Operations |
 |---|---|

@@ -124,7 +124,7 @@ func (s *auditSource) make(kind string, settings map[string]any) (auditReader, e
 	}
 	reader, err := make(settings, s.exporter)
 	if err != nil {
-		return nil, kit.Usage(s.what, err.Error(), "see docs/reference/exporters.md")
+		return nil, kit.Usage(s.what, err.Error(), "see docs/guides/integrate/audit.md")
 	}
 	return reader, nil
 }
@@ -205,7 +205,7 @@ func (s *auditSource) configuredEntry(c *cobra.Command) (loaded *config.Loaded, 
 	for _, settings := range loaded.Exporters {
 		entry, err := server.ReadExporterEntry(c.Context(), loaded, settings)
 		if err != nil {
-			return nil, entry, kit.Usage(s.what, "exporters: "+err.Error(), "see docs/reference/exporters.md")
+			return nil, entry, kit.Usage(s.what, "exporters: "+err.Error(), "see docs/guides/integrate/audit.md")
 		}
 		if entry.Kind != eventtopics.Kind {
 			found[entry.ID] = entry

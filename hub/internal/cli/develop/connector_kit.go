@@ -61,7 +61,7 @@ func connectorTestCommand(a *kit.App) *cobra.Command {
 			}
 			if len(failures) > 0 {
 				return kit.Failed("connector test", fmt.Sprintf("%d of %d cases failed", len(failures), len(rows)),
-					"docs/reference/connector-protocol.md explains each")
+					"docs/tutorials/write-a-connector.md explains each")
 			}
 			return nil
 		},

@@ -41,7 +41,7 @@ func readProject(what, dir string) (*project, error) {
 		return nil, kit.Usage(what, file+": "+err.Error(), "")
 	}
 	if p.JobType == "" || len(p.Command) == 0 || len(p.Variables) == 0 {
-		return nil, kit.Usage(what, file+": jobType, variables and command are needed", "docs/reference/connector-protocol.md explains the file")
+		return nil, kit.Usage(what, file+": jobType, variables and command are needed", "docs/tutorials/write-a-connector.md explains the file")
 	}
 	if p.AtMostOnce && p.ReadOnly {
 		return nil, kit.Usage(what, file+": atMostOnce and readOnly exclude each other", "a read may be repeated")
@@ -49,12 +49,12 @@ func readProject(what, dir string) (*project, error) {
 	if p.Target != nil {
 		p.Target.WithoutKeys = p.AtMostOnce
 		if _, err := p.Target.API(); err != nil {
-			return nil, kit.Usage(what, file+": target: "+err.Error(), "docs/reference/connector-protocol.md explains the file")
+			return nil, kit.Usage(what, file+": target: "+err.Error(), "docs/tutorials/write-a-connector.md explains the file")
 		}
 	}
 	if p.Target != nil && p.ReadOnly != (p.Target.Read != sdktest.AskRequest{}) {
 		return nil, kit.Usage(what, file+": readOnly needs a target with read, and any other connector one with send and ask",
-			"docs/reference/connector-protocol.md explains the file")
+			"docs/tutorials/write-a-connector.md explains the file")
 	}
 	if p.dir, err = filepath.Abs(dir); err != nil {
 		return nil, kit.Usage(what, err.Error(), "")

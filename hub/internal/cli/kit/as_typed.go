@@ -47,7 +47,7 @@ func AsTyped(c *cobra.Command, f Failure) *Failure {
 		if status != "" {
 			f.Why += " (HTTP " + status
 		}
-		if f.Hint == "see docs/reference/operations-api.md" {
+		if f.Hint == "see docs/guides/operate/work.md" {
 			f.Hint = HelpHint(c)
 		}
 	case http.StatusNotFound:

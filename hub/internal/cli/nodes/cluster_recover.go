@@ -23,7 +23,7 @@ func (m *ManagementClient) recoverCommand() *cobra.Command {
 		Use: "recover", Short: "restore quorum after losing a zone or nodes permanently", Args: kit.NoArguments,
 		Long: "Removes permanently lost nodes from partitions that have lost their quorum. Data that only they held is lost.\n" +
 			"Fails if a lost node is reachable, a survivor is down, or every partition still has a quorum. A lost node that returns\n" +
-			"sets its data aside and starts empty. Read docs/guides/operate/recover-a-region.md first.",
+			"sets its data aside and starts empty. Read docs/guides/operate/backup.md first.",
 		Example: "  payhub cluster recover --lost-zone north --dry-run\n  payhub cluster recover --lost-nodes 2,3",
 		RunE: func(c *cobra.Command, _ []string) error {
 			if (request.LostZone == "") == (len(request.LostBrokers) == 0) {

@@ -46,7 +46,7 @@ func configApplyCommand(a *kit.App) *cobra.Command {
 			}
 			document, others, err := config.ParseDocument(args[0], text) // the rest of the file may hold secrets, and is not sent
 			if err != nil {
-				return kit.Usage(what, err.Error(), "see docs/guides/operate/settings.md")
+				return kit.Usage(what, err.Error(), "see docs/guides/operate/cluster.md")
 			}
 			if len(others) > 0 {
 				a.Warn("only hub.tenants is applied; each node reads these from its own file: " + strings.Join(others, ", "))

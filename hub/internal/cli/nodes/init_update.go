@@ -75,6 +75,6 @@ func (r *updateRequest) print(w io.Writer, update *install.Update) {
 	case r.dryRun:
 		fmt.Fprintln(w, "This was a dry run, and nothing was changed.")
 	case hasSettings[install.Applied]:
-		fmt.Fprintln(w, "Activate the settings as docs/guides/operate/upgrade.md describes.")
+		fmt.Fprintln(w, "Activate the settings as docs/guides/operate/cluster.md describes.")
 	}
 }

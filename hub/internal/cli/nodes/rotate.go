@@ -44,7 +44,7 @@ func rotationCommand(a *kit.App, name, short string, rotate func(*install.Folder
 			}
 			done, err := rotate(folder)
 			if err != nil {
-				return kit.Failed(what, err.Error(), "see docs/guides/operate/rotate.md")
+				return kit.Failed(what, err.Error(), "see docs/guides/operate/security.md")
 			}
 			if done.Script != "" && distribute {
 				script := exec.CommandContext(c.Context(), done.Script)

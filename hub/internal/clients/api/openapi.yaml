@@ -1127,7 +1127,7 @@ components:
     Signature:
       name: X-SIGNATURE
       in: header
-      description: The request's signature, when the tenant's callers sign (phee-v1 or a detached JWS, see docs/reference/payment-api.md).
+      description: The request's signature, when the tenant's callers sign (phee-v1 or a detached JWS, see docs/guides/integrate/accept-and-send.md).
       schema: {type: string}
   headers:
     Waits:

@@ -53,7 +53,7 @@ func reject(code Code, hint, format string, args ...any) *Error {
 
 // Invalid returns an error with [CodeInvalid].
 func Invalid(format string, args ...any) *Error {
-	return Incomplete("see docs/reference/operations-api.md", format, args...)
+	return Incomplete("see docs/guides/operate/work.md", format, args...)
 }
 
 // Incomplete returns an error with [CodeInvalid] and a hint of its own.

@@ -68,7 +68,7 @@ func (p *Problem) with(fact contract.Fact) *Problem {
 }
 
 // seeSurface is the cure for a request that is wrong in itself.
-const seeSurface = "see docs/reference/operations-api.md"
+const seeSurface = "see docs/guides/operate/work.md"
 
 // wrong is a request that is wrong in itself.
 func wrong(format string, args ...any) *Problem {

@@ -136,7 +136,7 @@ func (c Cluster) judge() []Finding {
 	}
 	for _, e := range c.Exporters {
 		if e.GivenUp {
-			find(Wait, "Fix its target, then run payhub exporter enable "+e.ExporterID+". See docs/reference/exporters.md for how to recover the missed records.",
+			find(Wait, "Fix its target, then run payhub exporter enable "+e.ExporterID+". See docs/guides/integrate/audit.md for how to recover the missed records.",
 				"The exporter %s was disabled to keep payments running: the log retained for it had nearly filled a disk.", e.ExporterID)
 		}
 		for _, p := range e.Partitions {
@@ -152,7 +152,7 @@ func (c Cluster) judge() []Finding {
 	}
 	for _, p := range slices.Sorted(maps.Keys(c.Missing)) {
 		if n := c.Missing[p]; n > 0 {
-			find(Wait, "Payments are not affected. See docs/guides/operate/operations-store.md for how to rebuild the store.",
+			find(Wait, "Payments are not affected. See docs/guides/operate/cluster.md for how to rebuild the store.",
 				"The operations store is missing %d records of partition %d: Kafka or the log no longer had them.", n, p)
 		}
 	}

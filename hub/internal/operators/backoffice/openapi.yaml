@@ -2608,7 +2608,7 @@ paths:
       operationId: settleMessage
       tags: [actions]
       summary: "Resolve a message in the exception queue"
-      description: "attach correlates the message to the target; compensate makes a late posting that debits the payer, or credits the payee of a collection; refund reverses the payee's credit; dismiss moves no money. See docs/concepts/inbound-messages.md"
+      description: "attach correlates the message to the target; compensate makes a late posting that debits the payer, or credits the payee of a collection; refund reverses the payee's credit; dismiss moves no money. See docs/concepts/payment-lifecycle.md"
       parameters:
         - {name: key, in: path, required: true, schema: {type: string}}
         - {name: action, in: path, required: true, schema: {type: string, enum: [attach, compensate, refund, dismiss]}}
@@ -3207,7 +3207,7 @@ components:
       content:
         application/json:
           schema: {$ref: "#/components/schemas/Problem"}
-          example: {error: "unknown parameter \"stat\"; the parameters are state, tenant", cure: see docs/reference/operations-api.md}
+          example: {error: "unknown parameter \"stat\"; the parameters are state, tenant", cure: see docs/guides/operate/work.md}
   schemas:
     Key: {type: string, pattern: "^[0-9]+$", description: A key of the engine}
     Time: {type: integer, description: Milliseconds since 1970 UTC}
@@ -4654,7 +4654,7 @@ components:
         elements: {type: array, items: {type: object, required: [elementId, active, incidents, completed, terminated], properties: {elementId: {type: string}, active: {type: integer}, incidents: {type: integer}, completed: {type: integer}, terminated: {type: integer}}}}
     Inbound:
       type: object
-      description: "See docs/concepts/inbound-messages.md"
+      description: "See docs/concepts/payment-lifecycle.md"
       required: [processInstanceKey, key, tenantId, channel, source, name, outcome, open, since, changedAt, status, facts]
       properties:
         processInstanceKey: {$ref: "#/components/schemas/Key"}

@@ -44,7 +44,7 @@ func (b *Inbox) serveMessage(w http.ResponseWriter, r *http.Request, denied []st
 	}
 	var m contract.Inbound
 	if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxBody)).Decode(&m); err != nil {
-		problem(w, http.StatusBadRequest, "the body is not an inbound message: "+err.Error(), "see docs/concepts/inbound-messages.md")
+		problem(w, http.StatusBadRequest, "the body is not an inbound message: "+err.Error(), "see docs/concepts/payment-lifecycle.md")
 		return
 	}
 	if slices.Contains(denied, m.Name) {
@@ -65,7 +65,7 @@ func (b *Inbox) serveMessage(w http.ResponseWriter, r *http.Request, denied []st
 		problem(w, http.StatusNotFound, err.Error(), "see hub.tenants")
 		return
 	case errors.Is(err, ErrInvalid):
-		problem(w, http.StatusBadRequest, err.Error(), "see docs/concepts/inbound-messages.md")
+		problem(w, http.StatusBadRequest, err.Error(), "see docs/concepts/payment-lifecycle.md")
 		return
 	case err != nil:
 		b.log.Warn("an inbound message could not be stored", "error", err)

@@ -2,7 +2,7 @@ openapi: 3.0.3
 info:
   title: payhub inbox API
   version: "1"
-  description: Connectors submit callbacks from payment rails here. See docs/concepts/inbound-messages.md.
+  description: Connectors submit callbacks from payment rails here. See docs/concepts/payment-lifecycle.md.
 # A client certificate needs no header, and in the mode none no credential is needed.
 security:
   - {}

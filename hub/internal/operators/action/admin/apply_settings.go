@@ -56,7 +56,7 @@ func (k *Kinds) planSettings(ctx context.Context, _ action.Caller, r SettingsCha
 	}
 	change, err := k.Settings.Propose(ctx, settings.Change{Document: r.Document, AllowMove: r.AllowMove})
 	if errors.Is(err, settings.ErrRejected) {
-		return plan, action.Unprocessable("nothing has changed; see docs/guides/operate/settings.md", "%v", err)
+		return plan, action.Unprocessable("nothing has changed; see docs/guides/operate/cluster.md", "%v", err)
 	}
 	if err != nil {
 		return plan, err

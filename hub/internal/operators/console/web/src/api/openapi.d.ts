@@ -2197,7 +2197,7 @@ export interface paths {
         put?: never;
         /**
          * Resolve a message in the exception queue
-         * @description attach correlates the message to the target; compensate makes a late posting that debits the payer, or credits the payee of a collection; refund reverses the payee's credit; dismiss moves no money. See docs/concepts/inbound-messages.md
+         * @description attach correlates the message to the target; compensate makes a late posting that debits the payer, or credits the payee of a collection; refund reverses the payee's credit; dismiss moves no money. See docs/concepts/payment-lifecycle.md
          */
         post: operations["settleMessage"];
         delete?: never;
@@ -4277,7 +4277,7 @@ export interface components {
                 terminated: number;
             }[];
         };
-        /** @description See docs/concepts/inbound-messages.md */
+        /** @description See docs/concepts/payment-lifecycle.md */
         Inbound: {
             processInstanceKey: components["schemas"]["Key"];
             key: string;
@@ -5252,7 +5252,7 @@ export interface components {
                 /**
                  * @example {
                  *       "error": "unknown parameter \"stat\"; the parameters are state, tenant",
-                 *       "cure": "see docs/reference/operations-api.md"
+                 *       "cure": "see docs/guides/operate/work.md"
                  *     }
                  */
                 "application/json": components["schemas"]["Problem"];
