@@ -211,7 +211,7 @@ func TestV1IsDescribedAndItsExamplesWork(t *testing.T) {
 
 // openStandingOrder gives the examples an agreement. Its first payment is not due during the test.
 func openStandingOrder(t *testing.T, p *dev.Process) {
-	if code, out, errs := p.Command("deploy", "../../examples/customer-standing-order"); code != 0 {
+	if code, out, errs := p.Command("deploy", "../../examples/customer-standing-order", "--address", p.Addresses.GRPC); code != 0 {
 		t.Fatal(out, errs)
 	}
 	const body = `{"holder":{"type":"MSISDN","id":"27710101999"},"variables":{"firstDate":"2100-01-01"}}`

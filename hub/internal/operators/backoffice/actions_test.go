@@ -253,6 +253,7 @@ func TestEveryEndpointAsksTheGate(t *testing.T) {
 		"POST /api/v1/api-keys/{tenant}/{key}/revoke": backoffice.Repair,
 		"POST /api/v1/api-keys/{tenant}/{key}/stop":   backoffice.Repair,
 
+		"POST /api/v1/imports/{tenant}":               backoffice.Money,
 		"POST /api/v1/ledgers/{tenant}/resume":        backoffice.Money,
 		"POST /api/v1/places/{tenant}/confirm-move":   backoffice.Money,
 		"POST /api/v1/rails/{tenant}/{rail}/pause":    backoffice.Repair,
