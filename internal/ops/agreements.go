@@ -17,7 +17,7 @@ type Agreement struct {
 
 // AgreementFilter selects agreements. An empty field selects all.
 type AgreementFilter struct {
-	Tenant, CreatedBy string
+	Tenant, CreatedBy, Process string
 	// Accounts are those of the holders.
 	Accounts   []string
 	OnlyActive bool
@@ -51,6 +51,9 @@ func (s *Store) Agreements(ctx context.Context, f AgreementFilter, p Page) (List
 	c.equal("created_by", f.CreatedBy)
 	c.among("holder_account", f.Accounts)
 	c.within("opened_at", f.Opened)
+	if f.Process != "" {
+		c.where("(SELECT own.process_id FROM instances AS own WHERE own.key = subjects.instance_key) = ?", f.Process)
+	}
 	if f.OnlyActive {
 		c.where(stateOfSubject + " = 0")
 	}

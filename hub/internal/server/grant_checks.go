@@ -12,6 +12,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment/amscall"
 )
 
@@ -20,10 +21,7 @@ import (
 func checkNewGrants(current, next *Host, check func(tenant string, g config.Grant) error) error {
 	var wrong []error
 	for _, t := range next.Hub.Tenants {
-		var before []config.Grant
-		if i := slices.IndexFunc(current.Hub.Tenants, func(old config.Tenant) bool { return old.ID == t.ID }); i >= 0 {
-			before = current.Hub.Tenants[i].Grants
-		}
+		before := grantsOf(current, t.ID)
 		for i, g := range t.Grants {
 			if slices.ContainsFunc(before, func(old config.Grant) bool { return reflect.DeepEqual(old, g) }) {
 				continue
@@ -34,6 +32,40 @@ func checkNewGrants(current, next *Host, check func(tenant string, g config.Gran
 		}
 	}
 	return errors.Join(wrong...)
+}
+
+// checkRemovedGrants rejects the removal of a grant that an active agreement may need. Its starts would be rejected, and so a loan would
+// silently stop being repaid. store may be nil.
+func checkRemovedGrants(ctx context.Context, store *ops.Store, current, next *Host) error {
+	var wrong []error
+	for _, t := range current.Hub.Tenants {
+		for _, g := range t.Grants {
+			isSame := func(kept config.Grant) bool { return kept.Name == g.Name && kept.Process == g.Process && kept.IsOfAgreement() }
+			if !g.IsOfAgreement() || slices.ContainsFunc(grantsOf(next, t.ID), isSame) {
+				continue
+			}
+			if store == nil {
+				return fmt.Errorf("it is not known whether the grant %s has active agreements: this node has no operations store", g.Name)
+			}
+			active, err := store.Agreements(ctx, ops.AgreementFilter{Tenant: t.ID, Process: g.Process, OnlyActive: true}, ops.Page{Limit: 1})
+			if err != nil {
+				return fmt.Errorf("it is not known whether the grant %s has active agreements: %w", g.Name, err)
+			}
+			if len(active.Items) > 0 {
+				const text = "the grant %s of %s would be removed, and %s has active agreements, such as %s: keep it until they have " +
+					"ended, or cancel them; a lower most stops their payments at once"
+				wrong = append(wrong, fmt.Errorf(text, g.Name, t.ID, g.Process, active.Items[0].Agreement.ID))
+			}
+		}
+	}
+	return errors.Join(wrong...)
+}
+
+func grantsOf(h *Host, tenant string) []config.Grant {
+	if i := slices.IndexFunc(h.Hub.Tenants, func(t config.Tenant) bool { return t.ID == tenant }); i >= 0 {
+		return h.Hub.Tenants[i].Grants
+	}
+	return nil
 }
 
 // checkGrantedProcess rejects a grant for a process that is not deployed. Whatever is later deployed under that id would get the grant.

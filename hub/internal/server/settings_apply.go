@@ -109,7 +109,7 @@ func (f *follower) checkTransition(ctx context.Context, next *Host, allowMove bo
 	wrong = append(wrong, checkNewGrants(current.Host, next, func(_ string, g config.Grant) error {
 		return checkGrantedProcess(ctx, current.Host, g)
 	}))
-	wrong = append(wrong, checkDeclarationsFormat(ctx, current.Host, tenants))
+	wrong = append(wrong, checkRemovedGrants(ctx, f.store, current.Host, next), checkDeclarationsFormat(ctx, current.Host, tenants))
 	planned := &bindings{tenants: tenants, store: f.store, starter: current.starter}
 	for _, warning := range planned.addedWarnings(ctx, current.listWarnings()) {
 		wrong = append(wrong, errors.New(warning))
