@@ -74,8 +74,8 @@ func (t *Transfer) isWhole(ctx context.Context) bool {
 	return inScope(ctx, t.Tenant) && inScope(ctx, t.PayeeTenant)
 }
 
-// Effects returns what flows and hooks have done with a payment, as far as the context's tenants may know.
-func (t *Transfer) Effects(ctx context.Context) public.Effects {
+// EffectsOf returns what flows and hooks have done with a payment, as far as the context's tenants may know.
+func EffectsOf(ctx context.Context, t *Transfer) public.Effects {
 	switch {
 	case t.Payment == nil:
 		return public.Effects{}

@@ -44,7 +44,7 @@ func (a *transferAPI) showTransfer(r *request) (any, error) {
 		return nil, err
 	}
 	recorded := d.Payment
-	d.Products = d.Effects(r.Context()).Products
+	d.Products = ops.EffectsOf(r.Context(), &d.Transfer).Products
 	if err := addSequels(r.Context(), a.store, &d.Transfer); err != nil {
 		return nil, err
 	}

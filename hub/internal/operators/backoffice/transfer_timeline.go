@@ -52,7 +52,7 @@ func (a *transferAPI) showTimeline(r *request) (any, error) {
 		a.log.Warn("the callbacks of a payment could not be read", "error", err)
 	}
 	result.Entries = timeline.Of(facts)
-	result.FailedStarts, result.Products = detail.Effects(ctx).FailedStarts, detail.Products
+	result.FailedStarts, result.Products = ops.EffectsOf(ctx, &detail.Transfer).FailedStarts, detail.Products
 	if auth.Masked(ctx) {
 		result.hideFreeText()
 	}
