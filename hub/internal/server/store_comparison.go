@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
@@ -22,7 +23,12 @@ type storeComparison struct {
 	recorded map[restored.Finding]bool
 	compared chan struct{}
 	release  func()
+	// hasOtherLog is the result of the last comparison.
+	hasOtherLog atomic.Bool
 }
+
+const otherLogWarning = "a store has records that the engine lacks, so the hub pays nothing unless that loss was accepted; " +
+	"run payhub doctor"
 
 func newStoreComparison(p process) *storeComparison {
 	compared := make(chan struct{})
@@ -41,6 +47,12 @@ func (c *storeComparison) start(client *sdk.Client) {
 		c.release()
 		return
 	}
+	c.onWarnings(func() []string { // The node stays ready, because operators need it to end the stop.
+		if c.hasOtherLog.Load() {
+			return []string{otherLogWarning}
+		}
+		return nil
+	})
 	c.background(func(ctx context.Context) {
 		c.compareFirst(ctx)
 		c.telemetry.Jobs.Run(ctx, periodic.StoreComparison, func(ctx context.Context, _ time.Time) error {
@@ -95,7 +107,9 @@ func haveCompared(exporters []enginenode.ExporterState, partitions int) bool {
 func (c *storeComparison) record(ctx context.Context, states enginenode.ExporterStates) error {
 	ctx, cancel := context.WithTimeout(ctx, ownStoresWait)
 	defer cancel()
-	for _, found := range otherLogs(states) {
+	findings := otherLogs(states)
+	c.hasOtherLog.Store(len(findings) > 0)
+	for _, found := range findings {
 		if c.recorded[found] {
 			continue
 		}
@@ -107,8 +121,7 @@ func (c *storeComparison) record(ctx context.Context, states enginenode.Exporter
 			return err
 		}
 		c.recorded[found] = true
-		c.log.Error("a store has records that the engine lacks, so the hub pays nothing unless that loss was accepted; run payhub doctor",
-			"exporter", found.Exporter, "partition", found.Partition)
+		c.log.Error(otherLogWarning, "exporter", found.Exporter, "partition", found.Partition)
 	}
 	return nil
 }

@@ -74,8 +74,16 @@ func (r *restore) run(ctx context.Context) error {
 	return r.carryOut(ctx, append(plan,
 		step{"recover the last moment's payments, once a second user approves", r.recover},
 		step{"reconcile the days since the loss", r.reconcile},
-		step{"list the doctor's findings", func(ctx context.Context) error { return r.hub.printFindings(ctx, r.via) }},
+		step{"list the doctor's findings", r.conclude},
 	))
+}
+
+// conclude ends with the one loss that no reconciliation shows: a request that was acknowledged, and had moved no money.
+func (r *restore) conclude(ctx context.Context) error {
+	err := r.hub.printFindings(ctx, r.via)
+	r.printf("A request that was acknowledged in the last seconds before the loss may be missing. " +
+		"Have your callers read each again, and repeat it under its key if it gets 404.")
+	return err
 }
 
 // survey lists the nodes that respond, and those of them that are ready.

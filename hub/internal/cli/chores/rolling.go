@@ -186,7 +186,7 @@ func (r *rolling) plan(pending []int32, states map[int32]nodeState) []step {
 	}
 	plan := []step{{"check the cluster's health", func(ctx context.Context) error { return r.awaitOthers(ctx, first) }}}
 	if !r.accepts(riskNoBackup) {
-		plan = append(plan, step{"take a backup, unless there is a recent one", r.ensureBackup})
+		plan = append(plan, step{fmt.Sprintf("take a backup, unless one is under %.0f minutes old", recentBackup.Minutes()), r.ensureBackup})
 	}
 	if r.rollOut != nil {
 		plan = append(plan, r.planRollOut(pending, states)...)

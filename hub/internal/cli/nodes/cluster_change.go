@@ -22,7 +22,11 @@ const (
 )
 
 // changeFlags are those of all commands that change the cluster.
-type changeFlags struct{ dryRun, noWait bool }
+type changeFlags struct {
+	dryRun, noWait bool
+	// whyNothing follows the message of an empty plan. It may be empty.
+	whyNothing string
+}
 
 func (f *changeFlags) add(c *cobra.Command) {
 	c.Flags().BoolVar(&f.dryRun, "dry-run", false, "print the plan and change nothing")
@@ -38,7 +42,7 @@ func (m *ManagementClient) change(ctx context.Context, what, method, path string
 	if err := m.Call(ctx, what, method, path, request, &plan); err != nil {
 		return err
 	}
-	if err := m.App.Print(plan, func(w io.Writer) { planText(w, plan, f.dryRun) }); err != nil {
+	if err := m.App.Print(plan, func(w io.Writer) { planText(w, plan, f) }); err != nil {
 		return err
 	}
 	if f.dryRun || f.noWait || len(plan.PlannedChanges) == 0 {
@@ -47,12 +51,12 @@ func (m *ManagementClient) change(ctx context.Context, what, method, path string
 	return m.await(ctx, what, plan.ChangeID)
 }
 
-func planText(w io.Writer, p actuator.Plan, dryRun bool) {
+func planText(w io.Writer, p actuator.Plan, f changeFlags) {
 	if len(p.PlannedChanges) == 0 {
-		fmt.Fprintln(w, "there is nothing to do")
+		fmt.Fprintln(w, "there is nothing to do"+f.whyNothing)
 		return
 	}
-	if dryRun {
+	if f.dryRun {
 		fmt.Fprintf(w, "plan of %d operation(s), not started:\n", len(p.PlannedChanges))
 	} else {
 		fmt.Fprintf(w, "change %d with %d operation(s):\n", p.ChangeID, len(p.PlannedChanges))

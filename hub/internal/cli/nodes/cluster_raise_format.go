@@ -9,7 +9,7 @@ import (
 )
 
 func (m *ManagementClient) raiseFormatCommand() *cobra.Command {
-	var f changeFlags
+	f := changeFlags{whyNothing: ": the data format stays, because the running nodes read no newer one"}
 	c := &cobra.Command{
 		Use: "raise-format", Short: "finish an upgrade by raising the data format; this cannot be undone", Args: kit.NoArguments,
 		Long: "Switches the cluster to the newest data format that all nodes and gateways can read. Fails if one is too old or down.\n" +

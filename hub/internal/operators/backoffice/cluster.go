@@ -143,7 +143,7 @@ func (c Cluster) judge() []Finding {
 			lag := time.Duration(p.Lag) * time.Millisecond
 			switch {
 			case p.Failure != "":
-				find(Wait, "The log is retained while the disk has space. Fix its target, or remove it from the setting exporters.",
+				find(Wait, "The log is retained while the disk has space. Fix its target. Removing the exporter would lose its unsent records.",
 					"The exporter %s is failing on partition %d: %s.", e.ExporterID, p.PartitionID, strings.TrimSuffix(p.Failure, "."))
 			case lag > slowExporter:
 				find(Wait, "Check whether its target is too slow.", "The exporter %s lags by %v on partition %d.", e.ExporterID, lag.Round(time.Second), p.PartitionID)
