@@ -79,7 +79,7 @@ var tenantViews = []struct{ table, condition string }{
 	{"break_notes", "EXISTS (SELECT 1 FROM break_cases AS own WHERE own.id = t.break_id)"},
 	{"statements", ofTenant},
 	{"statement_rows", "EXISTS (SELECT 1 FROM statements AS own WHERE own.run = t.run)"},
-	{"reconciliation_files", noRows},
+	{"reconciliation_files", "EXISTS (SELECT 1 FROM reconciliations AS own WHERE own.id = t.run)"},
 	{"statement_layouts", ofTenant},
 	{"bookings", ofTenant},
 	{"day_items", "EXISTS (SELECT 1 FROM reconciliations AS own WHERE own.id = t.run)"},

@@ -177,6 +177,10 @@ func TestAnItemOfEachKindIsClosedFromTheList(t *testing.T) {
 }
 
 func (s *scene) checkOtherUsers(id string) {
+	tenant := s.do(staff, get(workItems+"?id="+id)).field("items.0.tenantId")
+	if tenant != "" && !slices.ContainsFunc(s.do(staff, get(workItems+"?tenant="+tenant)).items(), hasID(id)) {
+		s.Errorf("the list of %s lacks its item %s", tenant, id)
+	}
 	s.expectOffers(member("viewer"), id, "")
 	s.expectOffers(user{"stranger", []string{"viewer", "operator@bluebank", "approver@bluebank"}}, id, "")
 	if got := s.do(member("operator@bluebank"), get(workItems+"?id="+id)); len(got.items()) > 0 {

@@ -40,7 +40,9 @@ func checkRemovedGrants(ctx context.Context, store *ops.Store, current, next *Ho
 	var wrong []error
 	for _, t := range current.Hub.Tenants {
 		for _, g := range t.Grants {
-			isSame := func(kept config.Grant) bool { return kept.Name == g.Name && kept.Process == g.Process && kept.IsOfAgreement() }
+			isSame := func(kept config.Grant) bool {
+				return kept.Name == g.Name && kept.Process == g.Process && kept.IsOfAgreement()
+			}
 			if !g.IsOfAgreement() || slices.ContainsFunc(grantsOf(next, t.ID), isSame) {
 				continue
 			}
