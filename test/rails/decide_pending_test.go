@@ -56,3 +56,20 @@ func TestADecisionLapsesIfTheRailAcceptsThePayoutBeforeTheApproval(t *testing.T)
 		h.expectBooks("green-1 1000.00 (held 10.00)")
 	})
 }
+
+func TestADecisionAgainstTheStatementHasAWarning(t *testing.T) {
+	withHub(t, "only once it is reconciled", setup{}, func(h *hub) {
+		const warning = "statement shows money for this payment"
+		h.adapter.respond(lost, lost)
+		id := h.payOut("10")
+		h.await(id, "IN_DOUBT")
+		time.Sleep(2 * time.Second) // The operations store catches up.
+		if preview := h.run("payment", "decide", id, "failed", "--dry-run"); strings.Contains(preview, warning) {
+			h.t.Errorf("without a statement, the preview is %s", preview)
+		}
+		h.Reconcile("greenbank", "Reference,Amount,Currency\n"+id+",-10.00,USD\n", "--rail", "acme")
+		if preview := h.run("payment", "decide", id, "failed", "--dry-run"); !strings.Contains(preview, warning) {
+			h.t.Errorf("the preview lacks the statement's row: %s", preview)
+		}
+	})
+}

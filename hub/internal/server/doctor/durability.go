@@ -149,7 +149,7 @@ func (e *examination) reconciliations() {
 			e.find("reconciliation", Warning, fix, "The tenant %q was last reconciled on %s.", r.Tenant, r.Last.UTC().Format(time.DateOnly))
 		}
 		if r.OpenBreaks > 0 {
-			e.find("reconciliation", Error, "Settle them in the exception queue: payhub inbox list.",
+			e.find("reconciliation", Error, "Resolve them: payhub break list.",
 				"The tenant %q has %d open reconciliation breaks.", r.Tenant, r.OpenBreaks)
 		}
 	}

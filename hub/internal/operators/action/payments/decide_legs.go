@@ -11,6 +11,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/operators/action"
+	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment"
 )
 
@@ -54,6 +55,9 @@ func (k *Kinds) effectOnLegs(ctx context.Context, a contract.OperatorAction, p *
 	if o != nil {
 		e = k.effectOnOperation(a, p, o)
 	}
+	if o != nil && a.Decision == contract.DecideRejected {
+		k.warnOfStatementRow(ctx, &e, p)
+	}
 	if o == nil && payment.AwaitsExcessDecision(p) {
 		if err := k.addLateDebits(ctx, &e, p); err != nil {
 			return e, err
@@ -68,6 +72,22 @@ func (k *Kinds) effectOnLegs(ctx context.Context, a contract.OperatorAction, p *
 		e.Sentence += "; a task that has an incident continues only after you retry the payment"
 	}
 	return e, nil
+}
+
+// warnOfStatementRow warns if a reconciliation has found the money of a payment in doubt. A decision must work without the store.
+func (k *Kinds) warnOfStatementRow(ctx context.Context, e *action.Effect, p *payment.Payment) {
+	if k.Store == nil {
+		return
+	}
+	filter := ops.BreakFilter{
+		TransactionID: p.Terms.TransactionID, State: string(ops.BreakOpen), Kind: string(ops.BreakDifferentState), Source: "statement",
+	}
+	switch open, err := ops.NewBreakCases(k.Store).List(ctx, filter, ops.Page{Limit: 1}); {
+	case err != nil:
+		e.Sentence += "; the statements could not be checked"
+	case len(open.Items) > 0 && open.Items[0].Break.State == string(contract.InDoubt):
+		e.Warn(contract.EffectWarning{Code: "on-statement"}, "; the provider's statement shows money for this payment")
+	}
 }
 
 // addLateDebits adds what each account pays of a late refund, and what becomes a receivable in its place.

@@ -143,6 +143,7 @@ export const correctionsEn = {
   'warning.loss-accepted': 'Lost debits can be spent again, lost credits stay missing, and payouts whose holds are lost are sent',
   'warning.may-be-return': 'This may be the return of a payout',
   'warning.late-refund': 'This books a refund that the rail has paid late. It debits the account, or opens a receivable for money that was moved from there',
+  'warning.on-statement': 'The provider’s statement shows money for this payment',
   'warning.no-receipt': 'Without a receipt, the money is credited twice if the rail also reports it',
   'warning.not-queried': 'The decision counts without a query',
   'warning.partly-undone': 'Other payments have moved some of the money on, and are not undone',

@@ -144,6 +144,7 @@ export const correctionsFr: Record<keyof typeof correctionsEn, string> = {
   'warning.loss-accepted': 'Les débits perdus peuvent être dépensés à nouveau, les crédits perdus restent absents, et les versements dont la réservation est perdue sont envoyés',
   'warning.may-be-return': 'Il peut s’agir du retour d’un versement',
   'warning.late-refund': 'Cela comptabilise un remboursement payé tardivement par le rail. Le compte est débité, ou une créance est ouverte pour les fonds déplacés',
+  'warning.on-statement': 'Le relevé du prestataire montre un mouvement pour ce paiement',
   'warning.no-receipt': 'Sans reçu, les fonds sont crédités deux fois si le rail les signale aussi',
   'warning.not-queried': 'La décision compte sans interrogation',
   'warning.partly-undone': 'D’autres paiements ont déplacé une partie de l’argent, et ne sont pas annulés',
