@@ -107,7 +107,7 @@ func (c *chores) underTraffic(do func()) (failures []error) {
 func (c *chores) applySettings() {
 	const edit = `'s/accountSystem:/fees: {maxPercent: 20}\n      &/'`
 	c.sh("", "sed "+edit+" node-0/payhub.yaml >payhub.yaml")
-	for _, out := range c.request(admin, c.commands("settings", "Add a tenant or change its settings")) {
+	for _, out := range c.request(admin, c.commands("cluster", "Add a tenant or change its settings")) {
 		if !strings.Contains(out, `+ greenbank.fees.maxPercent is "20"`) {
 			c.t.Errorf("the administrator does not see the change:\n%s", out)
 		}
@@ -127,7 +127,7 @@ func (c *chores) rotateAPIKey() {
 
 func (c *chores) rotateCertificates() {
 	failures := c.underTraffic(func() {
-		c.sh(admin, c.commands("rotate", "Certificates"))
+		c.sh(admin, c.commands("security", "Certificates"))
 		for id := range c.nodes {
 			for _, file := range []string{"node.crt", "gateway.crt"} {
 				c.until("", "grep 'certificate replaced' "+c.log(id), file)
@@ -147,7 +147,7 @@ func (c *chores) rotateGossipKey() {
 	}
 	old := inForce()[0]
 	c.until(admin, "payhub cluster gossip-keys --reload 2>&1", "have no other keys")
-	c.underTraffic(func() { c.sh(admin, c.commands("rotate", "The gossip key")) })
+	c.underTraffic(func() { c.sh(admin, c.commands("security", "The gossip key")) })
 	if keys := slices.Compact(inForce()); len(keys) != 1 || keys[0] == old || strings.Contains(keys[0], ",") {
 		c.t.Errorf("the keys in force are %q, and were %s", keys, old)
 	}
@@ -167,7 +167,7 @@ func (c *chores) rotateAuditKey() {
 	var before string
 	c.underTraffic(func() {
 		before = c.until("", pseudonyms, "masked-")
-		rotate, restart, _ := strings.Cut(c.commands("rotate", "The audit key"), "\n")
+		rotate, restart, _ := strings.Cut(c.commands("security", "The audit key"), "\n")
 		c.sh(admin, rotate)
 		c.until(admin, "payhub doctor || true", "no longer has the key")
 		restarts := 0

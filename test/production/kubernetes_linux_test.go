@@ -61,7 +61,7 @@ func TestTheGuideForKubernetes(t *testing.T) {
 }
 
 func (s *helmSite) guide(heading string, count int) []string {
-	return readCommands(s.t, "kubernetes", heading, count)
+	return readCommands(s.t, "production", heading, count)
 }
 
 // loadImages gives the machines the last release and this checkout, and returns the latter's values. IMAGE_ARCHIVE names a built image,
@@ -100,7 +100,7 @@ BACKUPS='s3://backups/hub?endpoint=http://10.0.0.1:8333&region=us-east-1'
 payhub() { command payhub "$@" --s3-key-id id --s3-secret-file s3-secret; }
 cd ..
 `
-	s.sh("", variables+s.guide("Install", 1)[0])
+	s.sh("", variables+s.guide("Run on Kubernetes", 1)[0])
 	// A machine has room for one node, and not for a second pod with the same request.
 	s.sh("", `echo "resources: {requests: {cpu: $(($(nproc --all) * 600))m, memory: 512Mi}}" >>values.yaml`)
 	start, connect, _ := strings.Cut(s.sh("", `sed -n 's/^    //p; /^Once the nodes/p' README.md`), "Once the nodes are ready:")
@@ -117,31 +117,31 @@ func (s *helmSite) awaitPods() {
 
 func (s *helmSite) upgrade(image string) {
 	s.sh(admin, `mv /mnt/payhub /mnt/bin/payhub; sed -i 's/tag: "released"/`+image+`/' values.yaml`)
-	s.sh(admin, s.guide("Upgrade", 1)[0])
+	s.sh(admin, s.guide("Upgrade on Kubernetes", 1)[0])
 	guide := readUpgradeGuide(s.t)
 	s.until(admin, guide.raise, "no findings")
 	s.sh(admin, guide.update)
 }
 
 func (s *helmSite) scale(nodes, block int) {
-	s.sh(admin, fmt.Sprintf("sed -i 's/^replicas: .*/replicas: %d/' values.yaml\n", nodes)+s.guide("Scale", 3)[block])
+	s.sh(admin, fmt.Sprintf("sed -i 's/^replicas: .*/replicas: %d/' values.yaml\n", nodes)+s.guide("Scale on Kubernetes", 3)[block])
 	s.until(admin, "payhub topology", fmt.Sprintf("cluster of %d node", nodes))
 }
 
 func (s *helmSite) replaceVolume() {
-	s.sh("", s.guide("Scale", 3)[2])
+	s.sh("", s.guide("Scale on Kubernetes", 3)[2])
 	s.until("", kubectl+"get pod payhub-1", "1/1")
 	s.until(admin, "payhub doctor --accept stream-files", "")
 }
 
 func (s *helmSite) rotate() {
-	restart := s.guide("Rotate", 1)[0]
+	restart := s.guide("Rotate keys on Kubernetes", 1)[0]
 	gossipKeys := func() []string {
 		return slices.Compact(strings.Fields(s.until(admin, "payhub cluster gossip-keys | awk 'NR > 1 { print $2 }'", "")))
 	}
 	old := gossipKeys()
-	s.sh(admin, readCommands(s.t, "rotate", "Certificates", 1)[0])
-	s.sh(admin, readCommands(s.t, "rotate", "The audit key", 1)[0])
+	s.sh(admin, readCommands(s.t, "security", "Certificates", 1)[0])
+	s.sh(admin, readCommands(s.t, "security", "The audit key", 1)[0])
 	for _, step := range []string{"add", "use", "drop"} {
 		s.sh(admin, "payhub rotate gossip-key . --distribute --step "+step+"\n"+restart)
 	}

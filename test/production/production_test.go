@@ -26,7 +26,7 @@ func readProcedure(t *testing.T) procedure {
 type upgradeGuide struct{ roll, raise, update, restart string }
 
 func readUpgradeGuide(t *testing.T) upgradeGuide {
-	block := func(heading string) string { return readCommands(t, "upgrade", heading, 1)[0] }
+	block := func(heading string) string { return readCommands(t, "cluster", heading, 1)[0] }
 	return upgradeGuide{block("Rolling upgrade"), block("Raise the data format"), block("Update the installation"), block("Restart")}
 }
 
