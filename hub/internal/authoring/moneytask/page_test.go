@@ -12,10 +12,13 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 )
 
-var update = flag.Bool("update", false, "write the generated part of the reference page")
+var update = flag.Bool("update", false, "write the reference page")
 
-// generated separates the page's introduction from the part that the tasks give.
-const generated = "<!-- The rest of this page is generated: go test ./hub/internal/authoring/moneytask -update -->\n"
+const pageHead = `# Money tasks
+
+Generated from the tasks' definitions in the code. A money task is a service task that takes the next step of a payment.
+See the [rules and variables of a flow](../guides/operate/change-definitions.md), and [further payments](../guides/integrate/grants.md).
+`
 
 func TestThePageDescribesEveryStep(t *testing.T) {
 	const file = "../../../../docs/reference/money-tasks.md"
@@ -23,9 +26,8 @@ func TestThePageDescribesEveryStep(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	introduction, _, _ := strings.Cut(string(kept), generated)
 	var page strings.Builder
-	page.WriteString(introduction + generated)
+	page.WriteString(pageHead)
 	var steps []contract.Step
 	for _, task := range tasks() {
 		steps = append(steps, task.step)

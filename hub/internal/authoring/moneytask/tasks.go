@@ -115,7 +115,7 @@ func askTask() task {
 	return task{
 		step: contract.JobPaymentAsk, title: "Ask the caller",
 		text: "Shows a `nextAction` to one side of the payment, and waits for its response. It sets the variable `response`, which has the " +
-			"`name`, any `otp`, and [`by`](#who-has-acted). Give it a boundary timer.",
+			"`name`, any `otp`, and `by`, the key or user that has responded. Give it a boundary timer.",
 		request: schema.For[contract.PaymentAskRequest](), required: []string{"name"}, errors: "`INVALID_REQUEST`.",
 	}
 }
