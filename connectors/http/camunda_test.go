@@ -47,7 +47,7 @@ type recordedRequest struct {
 	Body    string
 }
 
-// differences has a part of payhub's result for each task whose result is not Camunda's. docs/tutorials/write-a-connector.md gives the reasons.
+// differences has a part of payhub's result for each task whose result is not Camunda's. The package's comment lists them.
 var differences = map[string]string{
 	// Camunda's runtime rejects these.
 	"no method": "GET /a", "head": "HEAD /a", "percent sign in the query": "GET /a", "skipEncoding with a blank": "q=x y",

@@ -1,8 +1,3 @@
-// Package http is the connector for any REST service: one task sends one request, as its model says, with references to secrets,
-// limits per target, and an outcome that is never guessed. Its job type and fields are those of Camunda's REST connector, so that
-// its element templates work; "http.request" is the same under our own name.
-//
-// This package is not part of the supported API, and may change in any release.
 package http
 
 import (
