@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// supportedPackages are the Go API, which docs/reference/go-api.md lists.
+// supportedPackages are the Go API, which docs/tutorials/build-your-own-binary.md lists.
 var supportedPackages = []string{
 	"hub", "adapters/ams", "adapters/ams/http", "adapters/ams/guard", "connectors/client", "connectors/rail", "connectors/rail/railtest",
 	"connectors/sdktest", "connectors/sdk", "connectors/sdk/serve", "connectors/sdk/limit", "connectors/sdk/trace", "connectors/sdk/inbound",
