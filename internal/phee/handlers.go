@@ -1,10 +1,3 @@
-// Package phee serves the jobs of Payment Hub EE's workers under their own names, so that its published flows run unmodified
-// (payhub deploy --dfsp NAME): account systems (package ams), the channel, Mojaloop, GSMA Mobile Money, M-PESA
-// and mocks.
-//
-// What differs from the original is what it got wrong: keys derive from the payment and never from the attempt, an unknown outcome
-// is asked for before anything is sent again, flags say what ledgers and schemes said, and every job writes the steps of
-// package contract beside Payment Hub EE's own variables, so that the payment's state is true at every end of a flow.
 package phee
 
 import (
