@@ -55,7 +55,7 @@ func servedRoutes(t *testing.T) (routes []string) {
 		t.Fatal(err)
 	}
 	served, _, _ := strings.Cut(string(text), "\n## Not available\n")
-	for _, row := range regexp.MustCompile("(?m)^\\| `([A-Z]+) (/[^`]*)` \\|").FindAllStringSubmatch(served, -1) {
+	for _, row := range regexp.MustCompile(`(?m)^([A-Z]+) (/\S*)$`).FindAllStringSubmatch(served, -1) {
 		routes = append(routes, row[1]+" /v2"+row[2])
 	}
 	return append(routes, "GET /v2/authentication/me")

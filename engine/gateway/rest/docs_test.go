@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-// The tables of docs/compatibility/zeebe.md name exactly the operations that are served, and those that are refused with their reasons.
+// The lists of docs/compatibility/zeebe.md name exactly the operations that are served, and those that are refused with their reasons.
 func TestDocumentedOperations(t *testing.T) {
 	text, err := os.ReadFile("../../../docs/compatibility/zeebe.md")
 	if err != nil {
@@ -20,7 +20,7 @@ func TestDocumentedOperations(t *testing.T) {
 		t.Fatal("docs/compatibility/zeebe.md has no section \"Not available\"")
 	}
 	var documented, wanted []string
-	for _, row := range regexp.MustCompile("(?m)^\\| `([A-Z]+ /[^`]*)` \\|").FindAllStringSubmatch(there, -1) {
+	for _, row := range regexp.MustCompile(`(?m)^([A-Z]+ /\S*)$`).FindAllStringSubmatch(there, -1) {
 		documented = append(documented, row[1])
 	}
 	for _, s := range (&api{}).served() {

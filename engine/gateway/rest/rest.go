@@ -1,9 +1,3 @@
-// Package rest serves the engine's REST API, /v2, to clients of Camunda 8.8 to 8.10: one file per operation.
-//
-// A command is a call of the gRPC gateway in the same process, so that it is checked, routed and refused in one place,
-// with the same words. What is read comes from Queries, which stand a little behind the log.
-//
-// This package is not part of the supported API, and may change in any release.
 package rest
 
 import (
