@@ -77,16 +77,32 @@ func (p project) packageClient(language string) {
 	p.must("env", quickJVM, "LIBRARIES=client", executable.Root()+"/connectors/package-sdks", "packages", language)
 }
 
-// writeShop copies the guide's program into the project, with a free port for its webhook.
-func (p project) writeShop(language clientLanguage) {
-	const maxLines = 50
+// shopProgram returns the program that the guide shows or links to.
+func (p project) shopProgram(language clientLanguage) string {
 	guide, err := os.ReadFile(clientGuide)
 	if err != nil {
 		p.Fatal(err)
 	}
-	block := regexp.MustCompile("(?ms)^```" + language.name + "\n(.*?)^```$").FindStringSubmatch(string(guide))
-	if block == nil || strings.Count(block[1], "\n") > maxLines {
-		p.Fatalf("the guide needs a program of at most %d lines, and has %q", maxLines, block)
+	if block := regexp.MustCompile("(?ms)^```" + language.name + "\n(.*?)^```$").FindSubmatch(guide); block != nil {
+		return string(block[1])
+	}
+	file := "/connectors/client/testdata/shop/" + filepath.Base(language.shop)
+	if !strings.Contains(string(guide), file+")") {
+		p.Fatalf("the guide neither shows the program nor links to %s", file)
+	}
+	program, err := os.ReadFile(root + file)
+	if err != nil {
+		p.Fatal(err)
+	}
+	return string(program)
+}
+
+// writeShop copies the guide's program into the project, with a free port for its webhook.
+func (p project) writeShop(language clientLanguage) {
+	const maxLines = 50
+	program := p.shopProgram(language)
+	if lines := strings.Count(program, "\n"); lines > maxLines {
+		p.Fatalf("the guide's program has %d lines, more than %d", lines, maxLines)
 	}
 	address, err := freeport.Address("127.0.0.1")
 	if err != nil {
@@ -94,7 +110,7 @@ func (p project) writeShop(language clientLanguage) {
 	}
 	_, port, _ := net.SplitHostPort(address)
 	p.must("mkdir", "-p", filepath.Dir(language.shop))
-	if err := os.WriteFile(filepath.Join(p.dir, language.shop), []byte(strings.ReplaceAll(block[1], "9000", port)), 0o600); err != nil {
+	if err := os.WriteFile(filepath.Join(p.dir, language.shop), []byte(strings.ReplaceAll(program, "9000", port)), 0o600); err != nil {
 		p.Fatal(err)
 	}
 }
