@@ -1,11 +1,3 @@
-// Package statement reads the statements of schemes, providers and banks: tables in CSV or xlsx, ISO 20022 camt.052, camt.053 and
-// camt.054, SWIFT MT940, and zip archives of the last two kinds. [Read] detects the format from the content.
-//
-// A table is read in two steps. The proposer (propose*.go) completes the caller's [Layout] from usual words and from the whole file, and
-// fails where two readings remain. The reader (table*.go) then follows only that plan.
-//
-// No line is dropped. Each is passed on as a [Row], is a total, balance, heading or note, or stops the reading with an error that
-// names it. Totals and balances are checked against the rows.
 package statement
 
 import (
