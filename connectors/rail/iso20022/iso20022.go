@@ -1,11 +1,3 @@
-// Package iso20022 is the rail of a bank that takes credit transfers as ISO 20022 files, over SFTP, HTTPS or its portal.
-//
-// A submission is one pain.001, whose MsgId is the submission's id. A payout's EndToEndId is its [rail.ShortReference]. The bank has no
-// query, so every outcome comes in a file: pain.002 rejects or settles, a booked camt entry settles or returns, and pacs.004 returns.
-//
-// Its tests are the files iso20022_*_test.go of package rail.
-//
-// This package is not part of the supported API, and may change in any release.
 package iso20022
 
 import (
