@@ -109,7 +109,13 @@ paths:
     put:
       operationId: submit
       summary: Send a set of payouts
-      description: payhub calls this, and not PUT /operations, if the capabilities have submissions. Every copy has the same id and body.
+      description: >-
+        payhub calls this, and not PUT /operations, if the capabilities have submissions. Every copy has the same id and body. Each batch
+        and currency has its own submission. Without cut-offs, a batch is also sealed ten minutes after its last row has joined. With
+        dropsDuplicates, a lost request is repeated after 90 s, and then after twice the last wait. After rejected with halted and a
+        scope, the members wait for a later submission. A whole that is rejected after one of its members was done puts the open members
+        in doubt. A member whose state or amount cannot be read is in doubt. The whole is a mismatch if an entry has no reference, or if
+        the whole is done and an entry's reference is not a member's.
       parameters:
         - name: Payhub-Deadline
           in: header
@@ -134,7 +140,9 @@ paths:
     post:
       operationId: querySubmissionWithMembers
       summary: Query a submission, given all that payhub has of it
-      description: payhub calls this in place of the GET if submissions has queryWithMembers. It moves no money.
+      description: >-
+        payhub calls this in place of the GET if submissions has queryWithMembers. It moves no money. The providerReference is absent
+        after a lost response, so never respond none for lack of it.
       parameters:
         - {$ref: "#/components/parameters/SubmissionId"}
       requestBody:
@@ -169,8 +177,11 @@ paths:
       operationId: readFile
       summary: Read a provider's file that an operator has uploaded
       description: >-
-        payhub calls this only if submissions has files, and several times for one upload. It has no effect, and gives the same
-        response for the same file.
+        payhub calls this only if submissions has files, and several times for one upload. It has no effect, and gives the same response
+        for the same file. A movement that debits a member's reference completes that payout, and another amount or payee puts it in
+        doubt. One that debits a submission completes the members, if it is their total with or without the rejected ones. A reversal
+        whose original is a member's reference returns that payout. After an unreadable file, no done or debit of a whole submission that
+        was open pays its members. A response has at most 16 MiB and 100,000 list items, and must arrive within a minute.
       requestBody:
         required: true
         content:
@@ -187,7 +198,10 @@ paths:
     post:
       operationId: quoteCharge
       summary: Quote the provider's charge for an operation
-      description: payhub calls this only if the capabilities have chargeQuote. Return done with the charge, also if it is zero, or rejected.
+      description: >-
+        payhub calls this only if the capabilities have chargeQuote. Return done with the charge, also if it is zero, or rejected. It is
+        also called for a refund. A rejection or a missing charge ends the payment on this rail. A payout that fails over keeps its first
+        quote.
       requestBody:
         required: true
         content:
@@ -200,7 +214,9 @@ paths:
     get:
       operationId: findParty
       summary: Look up a party before money moves
-      description: payhub calls this only if the capabilities have partyLookup.
+      description: >-
+        payhub calls this only if the capabilities have partyLookup. It looks up the payers of collections too, so return done for a type
+        that the provider accepts and cannot look up.
       parameters:
         - {name: type, in: query, required: true, schema: {type: string}}
         - {name: id, in: query, required: true, schema: {type: string}}
@@ -231,7 +247,9 @@ paths:
     get:
       operationId: statement
       summary: List the movements of the tenant's account at the provider
-      description: A reconciliation calls this, and only if the capabilities have statement.
+      description: >-
+        A reconciliation calls this, and only if the capabilities have statement. It requests a page up to four times. An empty page has
+        an empty list of movements.
       parameters:
         - {name: from, in: query, required: true, description: The period includes it., schema: {type: string, format: date-time}}
         - {name: to, in: query, required: true, description: The period excludes it., schema: {type: string, format: date-time}}
@@ -290,7 +308,9 @@ paths:
     post:
       operationId: validateIncoming
       summary: Check an account before the provider takes the customer's money
-      description: It stores nothing.
+      description: >-
+        It stores nothing. Without an amount, payhub only looks the account up. After a 503, the adapter decides whether to take the
+        money.
       security: [{incomingKey: []}]
       parameters:
         - {name: tenant, in: path, required: true, schema: {type: string}}
@@ -317,7 +337,10 @@ paths:
     post:
       operationId: pushResult
       summary: Push the result of an operation
-      description: It is idempotent.
+      description: >-
+        It is idempotent. Add the original's providerReference and charge to a return, because it can be the first result that payhub
+        sees. A push that fits no operation, or several, is tried again after 30 seconds, is offered to peer hubs with the same rail and
+        key, and then goes to an operator.
       security: [{incomingKey: []}]
       parameters:
         - {name: tenant, in: path, required: true, schema: {type: string}}

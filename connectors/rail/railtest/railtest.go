@@ -1,13 +1,3 @@
-// Package railtest is the conformance kit for rails. It sends real operations, so run it against a fake provider or a sandbox:
-//
-//	for _, check := range railtest.Checks() {
-//		if r := check.Run(t.Context(), subject); r.State == railtest.Failed {
-//			t.Errorf("%s: %s (%s)", r.Check, r.Found, r.Hint)
-//		}
-//	}
-//
-// payhub rail test runs the same checks against an HTTP adapter. With [Check.RunThrough], the kit also sees what the provider
-// receives. Each check then ends with an audit, which compares that with each operation and with what the rail has reported.
 package railtest
 
 import (
