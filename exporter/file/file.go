@@ -1,7 +1,3 @@
-// Package file keeps the audit stream in files: JSON lines, in a folder for each partition. A file that is full is
-// compressed and noted in a signed manifest. Whatever stops payhub, each item is there once (docs/guides/integrate/audit.md).
-//
-// This package is not part of the supported API, and may change in any release.
 package file
 
 import (

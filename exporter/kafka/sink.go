@@ -1,8 +1,3 @@
-// Package kafka writes the audit stream to Apache Kafka: records in order per process instance, each acknowledged by all
-// replicas before the next ones go, once or at least once, with what proves them complete in their headers. What
-// consumers see: docs/guides/integrate/audit.md.
-//
-// This package is not part of the supported API, and may change in any release.
 package kafka
 
 import (
