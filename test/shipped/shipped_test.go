@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -37,7 +38,7 @@ func connectors() []connector {
 
 func TestShippedConnectorsKeepTheContract(t *testing.T) {
 	all := connectors()
-	rows := make([]string, len(all))
+	rows := make([]result, len(all))
 	t.Run("kit", func(t *testing.T) {
 		for i, c := range all {
 			t.Run(c.subject.JobType, func(t *testing.T) {
@@ -51,8 +52,15 @@ func TestShippedConnectorsKeepTheContract(t *testing.T) {
 	}
 }
 
+// result is what the kit has found for one connector.
+type result struct {
+	names   string
+	passed  int
+	reasons []string // why each of the other cases does not apply
+}
+
 // line plays the kit's rows and says what came out.
-func line(t *testing.T, c connector) string {
+func line(t *testing.T, c connector) result {
 	held, reasons := 0, []string{}
 	for _, row := range sdktest.Rows() {
 		err := row.Check(c.subject)
@@ -70,7 +78,23 @@ func line(t *testing.T, c connector) string {
 	if c.also != "" {
 		names += "; " + c.also
 	}
-	return fmt.Sprintf("| %s | %d of %d | %s |\n", names, held, len(sdktest.Rows()), strings.Join(reasons, "; "))
+	return result{names, held, reasons}
+}
+
+// table has one row for adjacent connectors with the same result.
+func table(results []result) string {
+	var text strings.Builder
+	names := ""
+	for i, r := range results {
+		names += r.names
+		if i+1 < len(results) && results[i+1].passed == r.passed && slices.Equal(results[i+1].reasons, r.reasons) {
+			names += ", "
+			continue
+		}
+		fmt.Fprintf(&text, "| %s | %d of %d | %s |\n", names, r.passed, len(sdktest.Rows()), strings.Join(r.reasons, "; "))
+		names = ""
+	}
+	return text.String()
 }
 
 const page = "CONFORMANCE.md"
@@ -92,8 +116,8 @@ Not in the table:
 - ` + "`notify.email`" + `: mail servers have no idempotency keys or status queries. A lost response is reported as ` + "`sent: unknown`" + `.
 `
 
-func compare(t *testing.T, rows []string) {
-	want := head + strings.Join(rows, "") + foot
+func compare(t *testing.T, rows []result) {
+	want := head + table(rows) + foot
 	if *update {
 		if err := os.WriteFile(filepath.FromSlash(page), []byte(want), 0o644); err != nil {
 			t.Fatal(err)

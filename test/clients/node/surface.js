@@ -88,6 +88,7 @@ async function searchRow(operation, totals) {
     if (status !== 400) totals.accepted++
     else if (!missing[probe.kind].includes(probe.field)) missing[probe.kind].push(probe.name)
   }
+  if (!missing.filter.length && !missing.sort.length) return null
   return `| \`${operation.path}\` | ${code(missing.filter)} | ${code(missing.sort)} |`
 }
 
@@ -114,9 +115,11 @@ payhub serves ${totals.served} of ${operations.length} operations. Its searches 
 
 ## Searches
 
+The other ${searches.filter((row) => !row).length} searches lack nothing.
+
 | Operation | Missing filters | Missing sort fields |
 |---|---|---|
-${searches.join('\n')}
+${searches.filter(Boolean).join('\n')}
 
 ## Missing operations
 
