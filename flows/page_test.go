@@ -29,21 +29,21 @@ your own, and how to export a copy.
 const pageHead = `# Other built-in flows
 
 Generated from the models in ` + "`flows/`" + `.
-These flows support payments. The [payment flows](payment-flows.md) and the [Mojaloop flows](mojaloop-flows.md) have their own pages.
-The console's page *Flows* draws those that a hub has deployed.
+These flows support payments. The [payment flows](payment-flows.md) and the [Mojaloop flows](mojaloop-flow-diagrams.md)
+have their own pages. The console's page *Flows* draws those that a hub has deployed.
 
 [Timeouts](configuration.md#tenants) are set per tenant (` + "`times: {answerTime: 45s}`" + `) and can be overridden per instance with a variable (` + "`PT45S`" + `).
 `
 
 const mojaloopPageHead = `# Supporting flows for Mojaloop
 
-Generated from the models in ` + "`flows/mojaloop`" + `. See [Mojaloop flows](mojaloop-flows.md) for failure handling and timeouts.
+Generated from the models in ` + "`flows/mojaloop`" + `. The [guide](../guides/integrate/mojaloop.md) explains failures and timeouts.
 The console's page *Flows* draws those that a hub has deployed.
 `
 
 const withoutLegsPageHead = `# Supporting flows for flows without legs
 
-Generated from the built-in models. Only [flows without legs](flows-without-legs.md) need these.
+Generated from the built-in models. Only [flows without legs](payment-hub-ee.md#flows-without-legs) need these.
 The console's page *Flows* draws any deployed flow.
 `
 
@@ -84,7 +84,7 @@ func TestThePagesShowEveryFlow(t *testing.T) {
 		if words == "" {
 			t.Errorf("%s has no documentation", m.flow.File)
 		}
-		fmt.Fprintf(page, "\n## %s\n\n%s. File: `flows/%s`.\n\n%s\n", m.flow.ProcessID, sentence(m.flow.Summary), m.flow.File, words)
+		fmt.Fprintf(page, "\n## %s\n\n%s (`flows/%s`).\n\n%s\n", m.flow.ProcessID, sentence(m.flow.Summary), m.flow.File, words)
 		// Users copy and change these flows. The others are the hub's own machinery.
 		if page == payments {
 			page.WriteString("\n" + m.picture())

@@ -34,6 +34,9 @@ tests:
             exp_annotations:
               summary: 1 payments of greenbank are in doubt
               description: Automatic queries have not resolved these payments for ten minutes. An operator must decide.
+              action: |-
+                Run `payhub work list --kind doubts`. Look up each open operation's reference at its account system or provider, and
+                [decide](https://github.com/payhub/payhub/blob/main/docs/concepts/payment-lifecycle.md#operator-decisions) its outcome.
               runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#paymentsindoubt
 
   - name: an outage of the operations store neither hides a payment in doubt nor revives a resolved one
@@ -60,6 +63,8 @@ tests:
             exp_annotations:
               summary: greenbank has reached its net debit cap at the Mojaloop scheme
               description: The switch rejects outgoing payments until the position is settled or funded.
+              action: |-
+                Have the treasury fund the settlement account, or ask the scheme to raise the cap. Then run `payhub rail resume`, so that the waiting payouts are sent at once.
               runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#debitcapreached
       - {eval_time: 30m, alertname: DebitCapReached}
 
@@ -76,6 +81,8 @@ tests:
             exp_annotations:
               summary: a cannot check or rotate the JWS key of greenbank
               description: If the scheme has another key than the node, peers reject its messages.
+              action: |-
+                `payhub doctor` names the cause. Meanwhile the node signs with the last [key](https://github.com/payhub/payhub/blob/main/docs/guides/integrate/mojaloop.md#rotate-your-jws-key) that it knows.
               runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#signingkeyfails
 
   - name: a partition is without a leader only when no node leads it
@@ -113,6 +120,8 @@ tests:
             exp_annotations:
               summary: a has 6.519GiB left on its disk
               description: 'The disk is nearly full, or will be within four hours. Below `engine.disk.minFreeMiB` the node rejects new work.'
+              action: |-
+                If `payhub_log_disk_bytes` is growing, an [exporter is behind](https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#exporterbehind). Otherwise add disk space.
               runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#diskfillsup
 
   - name: an exporter that is failing fires after five minutes
@@ -199,6 +208,9 @@ tests:
             exp_annotations:
               summary: 100% of the calls of POST /v1/payments fail
               description: 'Clients get 5xx. Retrying with the same idempotency key is safe. Places that are down: greenbank/mpesa.'
+              action: |-
+                If the alert names an account system or a rail, see [PlaceDown](https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#placedown). For any other 503, check `/health/ready` and the cluster's alerts.
+                For any other status, read the node's log.
               runbook_url: https://github.com/payhub/payhub/blob/main/docs/guides/operate/alerts.md#paymentapifails
 
   - name: an archive that stays behind fires, and another exporter with that lag does not

@@ -15,12 +15,12 @@ from pages import PAYMENT_API
 WEIGHTS = {
     ("docs/guides/operate/alerts",): 0.7,  # its headings name every topic, but the guides explain them
     ("docs/guides/", "docs/concepts/", "docs/tutorials/"): 1.0,
-    ("docs/reference/payment-api", "docs/reference/errors"): 1.2,  # most readers call the API
+    ("docs/reference/errors",): 1.2,  # most readers call the API
     ("docs/adr/", "docs/contributing/", "docs/README"): 0.4,
     ("docs/", "README", PAYMENT_API): 0.7,
 }
 # A search covers these pages only if the reader includes them, because they use the manual's words for other readers.
-OPTIONAL = ("docs/adr/", "docs/compatibility/")
+OPTIONAL = ("docs/adr/", "docs/compatibility/ams-jobs", "docs/compatibility/flow-diagrams")
 
 sections: list[dict[str, str | float | bool]] = []
 

@@ -1,4 +1,12 @@
-// Package docs_test runs the commands of the README and the tutorials. docs/contributing/writing-docs.md has the convention.
+// Package docs_test runs the commands of the README, the tutorials and some guides, each page against a fresh payhub dev.
+//
+//   - A page's unindented `sh` blocks run in order in one `bash -euo pipefail`, in an empty directory. `payhub` is on the `PATH`, and
+//     `$REPO` is the checkout.
+//   - A `text` block directly after an `sh` block is its expected output. The lines must appear in order, and `…` matches anything.
+//   - `<!-- not run: REASON -->` on the line before a block skips it.
+//   - `127.0.0.1:8080`, `:26500` and `:9600` point to the test's hub. Any other `127.0.0.1:PORT` becomes a free port. Background jobs
+//     are killed at the end.
+//   - Lists lag behind the log, so wait with `Prefer: wait`, `--watch` or `--wait`, not `sleep`.
 package docs_test
 
 import (
@@ -26,6 +34,9 @@ var (
 	shellBlock = regexp.MustCompile("(?ms)^(<!-- not run: [^\n]+ -->\n)?```sh\n(.*?)^```\n(?:\n```text\n(.*?)^```\n)?")
 	loopback   = regexp.MustCompile(`127\.0\.0\.1:[1-9]\d*`)
 )
+
+// otherPages run as the tutorials do. A block that needs a real counterpart or an installation is marked as not run.
+var otherPages = []string{"README.md"}
 
 // step is a block of commands and the output that the page shows for it.
 type step struct{ commands, output string }
@@ -56,7 +67,10 @@ func TestCommandsOfReadmeAndTutorialsRun(t *testing.T) {
 	if err != nil || len(pages) == 0 {
 		t.Fatalf("found no tutorials: %v", err)
 	}
-	for _, file := range append(pages, filepath.Join(dev.Root(), "README.md")) {
+	for _, page := range otherPages {
+		pages = append(pages, filepath.Join(dev.Root(), page))
+	}
+	for _, file := range pages {
 		t.Run(filepath.Base(file), func(t *testing.T) {
 			page, err := os.ReadFile(file)
 			if err != nil {

@@ -7,6 +7,26 @@
 // test-race runs whole.
 //
 // go test calls the gate back as `gate binary ROOT BINARY [FLAG...]`, to shard and measure each test binary.
+//
+// # Torture
+//
+// torture_parts.go lists the parts and their weights. They run this much:
+//
+//   - `console`, `planted-legs`, `kafka`, `long`, `binary`, `badday-nodes`, `kubernetes`: every step
+//   - `badday`, `histories`, `crash`, `mojaloop`, `payments`, `legs`, `sim`: every step, and again with new seeds while their share of
+//     the time lasts
+//   - `oracle`, `planted`, `marks`, `properties`, `race`, `chaos`, `fuzz`: a sample: as many steps as their share holds, in an order
+//     that the seed decides
+//   - `badday-large`: only if `PARTS` names it, because it needs a budget of its own
+//
+// The run fails if a step fails, if the budget ends before a part that is no sample, or if a sample finishes nothing. The summary names
+// the steps that each sample has left out. The scripts `test/*/torture` run the largest sizes without a budget. A step fails if its
+// `-run` pattern matches no test, and `make test` checks that too.
+//
+// The part `planted-legs` plants bugs in the payment logic. Each bug in `hub/internal/execution/executor/planted_test.go` names a test,
+// or a case of the random flows, that must fail with the bug and pass without it. If that case no longer catches the bug, the search
+// continues for 5,000 cases and logs the new number. Record that number to keep the part fast. The part also plants a bug that only
+// PostgreSQL shows, for `test/actions` to catch.
 package main
 
 import (

@@ -9,4 +9,16 @@
 // An extended oracle also has POST /reset, which replaces the engine by an empty one on the same port, and POST /command,
 // which writes {"key", "valueType", "intent", "value", "variables"} to its log as a command. Scenarios that need it are
 // skipped on other oracles.
+//
+// # Random processes
+//
+// `make test` replays the seeds in `engine/testdata/differential` without Java. `verdicts.txt` in that folder pins how many steps of
+// each seed are equal and which known difference ends it; `go test ./engine/core -run Differential -pin` rewrites the file. To record
+// and compare 2,000 seeds (about 15 minutes):
+//
+//	go test ./test/oracle -run RecordRandom -random 2000 -servers 14 -parallel 14 -timeout 0 -folder "$DIR"
+//	go test ./engine/core -run Differential -v -folder "$DIR"
+//
+// The second command counts the seeds by known difference (docs/compatibility/zeebe.md), and fails on any other. Seeds with native user
+// tasks, ad-hoc sub-processes or runtime instructions need an oracle with `POST /command` and `POST /reset`.
 package oracle

@@ -13,12 +13,23 @@ import (
 const (
 	indexPage        = "docs/README.md"
 	architecturePage = "docs/architecture.md"
-	packagesPage     = "docs/contributing/packages.md"
+	alertsPage       = "docs/guides/operate/alerts.md"
+	// projectURL precedes a path in a link that must work outside the repository.
+	projectURL = "https://" + module + "/blob/main/"
+
+	maxManualWords   = 60_000
+	maxManualPages   = 46
+	maxMarkdownWords = 110_000
+	firstLines       = 5
 )
 
 var (
-	pagePath = regexp.MustCompile(`\bdocs/[\w./-]+\.md\b`)
-	codeSpan = regexp.MustCompile("`([^`]+)`")
+	pagePath         = regexp.MustCompile(`\b((?:docs|examples|deploy|test)/[\w./-]+\.md\b(?:#[\w-]+)?)`)
+	citedAlert       = regexp.MustCompile(`\b((?:[A-Z]+[a-z]+){2,}) in ` + alertsPage + `|` + alertsPage + `, ([A-Z]\w+)`)
+	contributorPages = []string{"docs/adr", "docs/contributing", architecturePage}
+	// withoutLinks are tests that invent pages, and a list whose headings the rule figures checks.
+	withoutLinks = []string{"test/tidy/docs_test.go", "test/site/site.mjs", figuresList}
+	codeSpan     = regexp.MustCompile("`([^`]+)`")
 )
 
 // read returns a file's text, or "" if it cannot be read.
@@ -49,15 +60,18 @@ func checkIndex(h *House) (found []Offence) {
 	return found
 }
 
-// checkPagePaths reports messages and comments that point to a page that does not exist.
+// checkPagePaths reports each page or heading that does not exist, but that a message, a comment, an alert or any other text names.
 func checkPagePaths(h *House) (found []Offence) {
-	for _, p := range h.Packages {
-		for _, file := range p.Files {
-			for i, line := range strings.Split(h.read(file.Path), "\n") {
-				for _, page := range pagePath.FindAllString(line, -1) {
-					if !slices.Contains(h.Documents, page) {
-						found = append(found, Offence{Where: fmt.Sprintf("%s:%d", file.Path, i+1), Name: file.Path + " " + page, What: "mentions " + page + ", which does not exist"})
-					}
+	for _, file := range h.Texts {
+		text := h.read(file)
+		if slices.Contains(withoutLinks, file) || !strings.Contains(text, ".md") || strings.ContainsRune(text, 0) {
+			continue
+		}
+		for i, line := range strings.Split(text, "\n") {
+			for _, match := range pagePath.FindAllStringSubmatch(alertAsLink(line), -1) {
+				if why := h.deadLink("", match[1]); why != "" {
+					what := "mentions " + match[1] + ": " + why
+					found = append(found, Offence{Where: fmt.Sprintf("%s:%d", file, i+1), Name: file + " " + match[1], What: what})
 				}
 			}
 		}
@@ -65,25 +79,42 @@ func checkPagePaths(h *House) (found []Offence) {
 	return found
 }
 
-// checkArchitecture reports packages that the page of packages does not name, either in full or relative to a parent on the same line.
-func checkArchitecture(h *House) (found []Offence) {
-	if !slices.Contains(h.Documents, packagesPage) {
-		return nil
+// alertAsLink rewrites "BackupOld in PAGE" and "PAGE, BackupOld", by which messages cite the runbook, as links to that section.
+func alertAsLink(line string) string {
+	if !strings.Contains(line, alertsPage) {
+		return line
 	}
-	named := map[string]bool{}
-	for line := range strings.Lines(h.read(packagesPage)) {
-		spans := codeSpan.FindAllStringSubmatch(line, -1)
-		for _, parent := range spans {
-			named[parent[1]] = true
-			for _, child := range spans {
-				named[parent[1]+"/"+child[1]] = true
-			}
+	if m := citedAlert.FindStringSubmatch(line); m != nil {
+		return strings.Replace(line, m[0], alertsPage+"#"+anchor(m[1]+m[2]), 1)
+	}
+	return line
+}
+
+// isGenerated reports whether a page declares in its first lines that it is generated.
+func isGenerated(text string) bool {
+	lines := strings.SplitN(text, "\n", firstLines+1)
+	return strings.Contains(strings.Join(lines[:min(len(lines), firstLines)], " "), "Generated from")
+}
+
+// checkManualSize keeps the hand-written user manual, and all Markdown, short enough to be read and kept true. It counts as wc -w does.
+func checkManualSize(h *House) (found []Offence) {
+	var allWords, manualWords, manualPages int
+	for _, page := range h.Documents {
+		text := h.read(page)
+		words := len(strings.Fields(text))
+		allWords += words
+		if (page == "README.md" || within(page, "docs")) && !withinAny(page, contributorPages) && !isGenerated(text) {
+			manualWords, manualPages = manualWords+words, manualPages+1
 		}
 	}
-	for _, p := range h.Packages {
-		if !named[p.Path] && !strings.HasPrefix(p.Path, "test/") {
-			found = append(found, Offence{Where: p.Path, Name: p.Path, What: "is missing from the package tables of " + packagesPage})
+	limit := func(name string, has, allowed int) {
+		if has > allowed {
+			what := fmt.Sprintf("there are %d %s, and %d are allowed: see \"Write docs\" in CONTRIBUTING.md", has, name, allowed)
+			found = append(found, Offence{Where: "docs", Name: name, What: what})
 		}
 	}
+	limit("hand-written words in the manual", manualWords, maxManualWords)
+	limit("hand-written pages in the manual", manualPages, maxManualPages)
+	limit("words of Markdown", allWords, maxMarkdownWords)
 	return found
 }

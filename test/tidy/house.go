@@ -29,6 +29,8 @@ type House struct {
 	Tests []*File
 	// Documents are the Markdown files, as paths from the root.
 	Documents []string
+	// Texts are all other files, as paths from the root.
+	Texts []string
 	// Fset gives positions.
 	Fset *token.FileSet
 
@@ -100,7 +102,8 @@ func Rules() []Rule {
 		{"index", checkIndex},
 		{"one-model", checkOneModel},
 		{"page-paths", checkPagePaths},
-		{"architecture", checkArchitecture},
+		{"manual-size", checkManualSize},
+		{"generated-pages", checkGeneratedPages},
 		{"namespaces", checkNamespaces},
 		{"figures", checkFigures},
 		{"examples", checkExamples},

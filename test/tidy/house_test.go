@@ -1,11 +1,12 @@
 package tidy
 
 import (
+	"errors"
 	"flag"
 	"testing"
 )
 
-var update = flag.Bool("update", false, "drop the exemptions of wide lines that are gone")
+var update = flag.Bool("update", false, "write the generated pages, and drop the exemptions of wide lines that are gone")
 
 // TestHouse runs every rule over the whole module.
 func TestHouse(t *testing.T) {
@@ -14,7 +15,7 @@ func TestHouse(t *testing.T) {
 		t.Fatal(err)
 	}
 	if *update {
-		if err := WriteBaseline(house); err != nil {
+		if err := errors.Join(WriteBaseline(house), WritePages(house)); err != nil {
 			t.Fatal(err)
 		}
 	}

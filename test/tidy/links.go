@@ -63,6 +63,9 @@ func prose(src string) []string {
 
 // deadLink says why a link leads nowhere; "" when it leads somewhere.
 func (h *House) deadLink(document, target string) string {
+	if fromRoot, isOurs := strings.CutPrefix(target, projectURL); isOurs {
+		document, target = "", fromRoot
+	}
 	u, err := url.Parse(target)
 	if err != nil {
 		return "is no address"

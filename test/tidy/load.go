@@ -56,7 +56,7 @@ func (h *House) makePackage(p *packages.Package) *Package {
 	return pkg
 }
 
-// walk finds the test files and documents; folders of other people's code are left out.
+// walk finds the test files, documents and other texts; build output and other people's code are left out.
 func (h *House) walk() error {
 	return filepath.WalkDir(h.Root, func(path string, entry fs.DirEntry, err error) error {
 		if err != nil {
@@ -65,16 +65,18 @@ func (h *House) walk() error {
 		name := entry.Name()
 		if entry.IsDir() {
 			skip := path != h.Root && (strings.HasPrefix(name, ".") || name == "node_modules" || name == "testdata" || name == "target" || name == "bin" || name == "payhub-data")
-			if skip {
+			if skip || h.relative(path) == "dist" {
 				return fs.SkipDir
 			}
 			return nil
 		}
-		switch {
-		case strings.HasSuffix(name, "_test.go"):
-			return h.addTest(path)
-		case strings.HasSuffix(name, ".md"):
+		if strings.HasSuffix(name, ".md") {
 			h.Documents = append(h.Documents, h.relative(path))
+		} else if entry.Type().IsRegular() {
+			h.Texts = append(h.Texts, h.relative(path))
+		}
+		if strings.HasSuffix(name, "_test.go") {
+			return h.addTest(path)
 		}
 		return nil
 	})

@@ -10,8 +10,8 @@ import (
 	"slices"
 )
 
-// namespacesPage has the table of the namespaces of idempotency keys and bound keys.
-const namespacesPage = "docs/contributing/keys.md"
+// namespacesList declares each namespace of idempotency keys and bound keys, with its retention and what a restore does to it.
+const namespacesList = "test/tidy/namespaces.txt"
 
 // checkNamespaces reports each namespace of keys that the table lacks, and each row whose namespace no code uses.
 func checkNamespaces(h *House) (found []Offence) {
@@ -21,13 +21,13 @@ func checkNamespaces(h *House) (found []Offence) {
 	used, listed := h.usedNamespaces(), h.listedNamespaces()
 	for _, name := range slices.Sorted(maps.Keys(used)) {
 		if !slices.Contains(listed, name) {
-			what := fmt.Sprintf("the namespace %q needs a row in %s, with its retention and its recovery", name, namespacesPage)
+			what := fmt.Sprintf("the namespace %q needs a row in %s, with its retention and its recovery", name, namespacesList)
 			found = append(found, Offence{Where: h.at(used[name]), Name: name, What: what})
 		}
 	}
 	for _, name := range listed {
 		if _, ok := used[name]; !ok {
-			found = append(found, Offence{Where: namespacesPage, Name: name, What: fmt.Sprintf("no code uses the namespace %q: remove it", name)})
+			found = append(found, Offence{Where: namespacesList, Name: name, What: fmt.Sprintf("no code uses the namespace %q: remove it", name)})
 		}
 	}
 	return found
@@ -37,7 +37,7 @@ func checkNamespaces(h *House) (found []Offence) {
 var namespaceRow = regexp.MustCompile("(?m)^\\| (`[^|]+`)( \\| [^|]+){3} \\|$")
 
 func (h *House) listedNamespaces() (names []string) {
-	for _, row := range namespaceRow.FindAllStringSubmatch(h.read(namespacesPage), -1) {
+	for _, row := range namespaceRow.FindAllStringSubmatch(h.read(namespacesList), -1) {
 		for _, name := range codeSpan.FindAllStringSubmatch(row[1], -1) {
 			names = append(names, name[1])
 		}

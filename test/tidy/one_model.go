@@ -7,9 +7,10 @@ import (
 )
 
 var (
-	// olderModel matches the terms of the compatibility section, and links into it.
+	// olderModel matches the terms of the compatibility section, and links to its pages on Payment Hub EE.
 	olderModel = regexp.MustCompile(
-		`(?i)without\s+legs|\b(old|older|released|legacy)\s+flows?\b|\bdata\s+format|\blocal-transfer\b|compatibility/`)
+		`(?i)without\s+legs|\b(old|older|released|legacy)\s+flows?\b|\bdata\s+format|\blocal-transfer\b|` +
+			`compatibility/(payment-hub-ee|move-a-site|ams-jobs|flow-diagrams)`)
 	userPages = []string{"README.md", "docs/concepts", "docs/glossary.md", "docs/guides", "docs/reference", "docs/tutorials"}
 	// pagesOfBothModels are for users who bring an installation with them, or are generated from everything that the binary has.
 	pagesOfBothModels = []string{"docs/guides/operate/cluster.md", "docs/reference/configuration.md"}

@@ -80,17 +80,21 @@ func reference(t *testing.T, defaults map[string]string) string {
 	t.Helper()
 	var out strings.Builder
 	out.WriteString(referenceHead)
+	const sample = "engine.disk.minFreeMiB"
+	fmt.Fprintf(&out, "\nA key's environment variable has `_` for each dot and before each capital: `%s` is `%s`.\n",
+		sample, config.Setting{Key: sample}.Env())
 	group := ""
 	for _, s := range config.Settings() {
 		if top, _, _ := strings.Cut(s.Key, "."); top != group {
 			group = top
-			fmt.Fprintf(&out, "\n## %s\n\n| Key | Default | Description | Variable |\n|---|---|---|---|\n", group)
+			fmt.Fprintf(&out, "\n## %s\n\nKey | Default | Description\n|---|---|---|\n", group)
 		}
-		fmt.Fprintf(&out, "| `%s` | %s | %s | `%s` |\n", s.Key, code(defaults[s.Key]), cell(s.Usage), s.Env())
+		fmt.Fprintf(&out, "`%s` | %s | %s\n", s.Key, code(defaults[s.Key]), cell(s.Usage))
 	}
-	out.WriteString("\n## Tenants\n\nAn entry of `hub.tenants` is a name, or an object with these fields. Only `id` is required.\n\n| Field | Description |\n|---|---|\n")
+	out.WriteString("\n## Tenants\n\nAn entry of `hub.tenants` is a name, or an object with these fields. Only `id` is required.\n\n")
+	out.WriteString("Field | Description\n|---|---|\n")
 	for _, r := range fields(nil, structs(t), "Tenant", "") {
-		fmt.Fprintf(&out, "| `%s` | %s |\n", strings.Join(r.keys, "`, `"), cell(r.description))
+		fmt.Fprintf(&out, "`%s` | %s\n", strings.Join(r.keys, "`, `"), cell(r.description))
 	}
 	return out.String()
 }

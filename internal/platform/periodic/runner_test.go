@@ -1,14 +1,11 @@
 package periodic
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"log/slog"
-	"os"
 	"slices"
-	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -48,17 +45,4 @@ func TestAJobThatHangsOrFailsIsOverdueAndHoldsUpNoOther(t *testing.T) {
 		expectAfter(30*time.Minute, "0s true full", "0s true context deadline exceeded", "0s false ", "1h1m0s false ")
 		expectAfter(time.Hour, "2h0m0s false ", "2h1m0s false ", "2h0m0s false ", "2h1m0s false ")
 	})
-}
-
-func TestTheRunbookSaysWhatEachJobDeletes(t *testing.T) {
-	page, err := os.ReadFile("../../../docs/guides/operate/alerts.md")
-	if err != nil || len(Table) == 0 {
-		t.Fatal(len(Table), err)
-	}
-	text := strings.ReplaceAll(string(page), "`", "")
-	for _, job := range Table {
-		if row := fmt.Sprintf("| %s | %s |", job.Name, cmp.Or(job.Deletes, "nothing")); !strings.Contains(text, row) {
-			t.Errorf("alerts.md lacks the row %s", row)
-		}
-	}
 }

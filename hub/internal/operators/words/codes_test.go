@@ -1,7 +1,6 @@
 package words
 
 import (
-	"flag"
 	"fmt"
 	"html"
 	"io/fs"
@@ -18,8 +17,6 @@ const (
 	root     = "../../../../"
 	textsDir = "../console/web/src/texts/"
 )
-
-var update = flag.Bool("update", false, "write the codes of a rejection into docs/reference/errors.md")
 
 // found returns the first group of each match in the files below some folders whose paths match. Tests and their data do not count.
 func found(t *testing.T, files, pattern string, folders ...string) []string {
@@ -110,28 +107,5 @@ func TestEveryNameInTheBuiltInFlowsIsInFrench(t *testing.T) {
 		if !slices.Contains(french, html.UnescapeString(name)) {
 			t.Errorf("%q is not in %sfr/steps.ts", name, textsDir)
 		}
-	}
-}
-
-func TestThePageHasTheCodesOfARejection(t *testing.T) {
-	const page = root + "docs/reference/errors.md"
-	const header = "| Code | Cause | Next step |\n|---|---|---|\n"
-	table := header
-	for _, code := range rejectionCodes(t) {
-		table += fmt.Sprintf("| `%s` | %s | %s |\n", code, Text("reason."+code), Text("advice."+code))
-	}
-	text, err := os.ReadFile(page)
-	if err != nil {
-		t.Fatal(err)
-	}
-	current := regexp.MustCompile(regexp.QuoteMeta(header) + `(\|.*\n)*`).FindString(string(text))
-	if current == table {
-		return
-	}
-	if current == "" || !*update {
-		t.Fatalf("the codes in %s are out of date: run go test ./hub/internal/operators/words -run ThePage -update", page)
-	}
-	if err := os.WriteFile(page, []byte(strings.Replace(string(text), current, table, 1)), 0o644); err != nil {
-		t.Fatal(err)
 	}
 }

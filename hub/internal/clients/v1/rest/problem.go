@@ -12,24 +12,24 @@ import (
 // Code identifies a kind of error. Each code has one HTTP status.
 type Code string
 
-// The codes. openapi.yaml lists the same ones.
+// The codes. openapi.yaml lists the same ones, and docs/reference/errors.md is generated from their comments.
 const (
-	InvalidRequest       Code = "invalid_request"
-	InvalidSignature     Code = "invalid_signature"
-	Unauthorized         Code = "unauthorized"
-	Forbidden            Code = "forbidden"
-	NotFound             Code = "not_found"
-	MethodNotAllowed     Code = "method_not_allowed"
-	KeyReused            Code = "idempotency_key_reused"
-	InvalidState         Code = "invalid_state"
-	NotRefundable        Code = "not_refundable"
-	CursorExpired        Code = "cursor_expired"
-	TooLarge             Code = "too_large"
-	UnsupportedMediaType Code = "unsupported_media_type"
-	NotSupported         Code = "not_supported"
-	TooManyRequests      Code = "too_many_requests"
-	Internal             Code = "internal_error"
-	Unavailable          Code = "service_unavailable"
+	InvalidRequest       Code = "invalid_request"        // A field, header or query parameter is invalid or unknown. `errors` lists them.
+	InvalidSignature     Code = "invalid_signature"      // The tenant requires signed requests, and the signature is missing or wrong.
+	Unauthorized         Code = "unauthorized"           // The credential is missing or invalid.
+	Forbidden            Code = "forbidden"              // The credential may not do this, for example pay from that account.
+	NotFound             Code = "not_found"              // The object does not exist, or the credential may not see it.
+	MethodNotAllowed     Code = "method_not_allowed"     // The route has no such method.
+	KeyReused            Code = "idempotency_key_reused" // The `Idempotency-Key` was used before for a different request.
+	InvalidState         Code = "invalid_state"          // The state does not allow this, as when you cancel a COMMITTED payment.
+	NotRefundable        Code = "not_refundable"         // The refund breaks a rule of refunds, which `detail` names.
+	CursorExpired        Code = "cursor_expired"         // Events after the feed's cursor are gone.
+	TooLarge             Code = "too_large"              // The request exceeds a limit.
+	UnsupportedMediaType Code = "unsupported_media_type" // The route does not accept this `Content-Type`.
+	NotSupported         Code = "not_supported"          // The hub's configuration or flows must change first.
+	TooManyRequests      Code = "too_many_requests"      // A rate limit applies, or the hub is overloaded.
+	Internal             Code = "internal_error"         // The hub has failed.
+	Unavailable          Code = "service_unavailable"    // The hub, or a system that it needs, is unavailable.
 )
 
 // statuses has a 5xx only where repeating the request can help.
