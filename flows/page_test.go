@@ -38,13 +38,11 @@ have their own pages. The console's page *Flows* draws those that a hub has depl
 const mojaloopPageHead = `# Supporting flows for Mojaloop
 
 Generated from the models in ` + "`flows/mojaloop`" + `. The [guide](../guides/integrate/mojaloop.md) explains failures and timeouts.
-The console's page *Flows* draws those that a hub has deployed.
 `
 
 const withoutLegsPageHead = `# Supporting flows for flows without legs
 
 Generated from the built-in models. Only [flows without legs](payment-hub-ee.md#flows-without-legs) need these.
-The console's page *Flows* draws any deployed flow.
 `
 
 // withoutLegsFiles matches the models of that page.

@@ -57,7 +57,7 @@ func withoutRepeats(jobType, page string) string {
 	text := strings.Join(kept, section)
 	for _, title := range slices.Sorted(maps.Keys(repeated)) {
 		anchor := strings.NewReplacer(" ", "-", "'", "").Replace(strings.ToLower(title))
-		text += "\nThe same as in [" + title + "](#" + anchor + "): " + strings.Join(repeated[title], ", ") + ".\n"
+		text += "\nAs in [" + title + "](#" + anchor + "): " + strings.Join(repeated[title], ", ") + ".\n"
 	}
 	return text
 }
@@ -92,7 +92,7 @@ func TestThePagesOfBuiltinConnectorsAreTrue(t *testing.T) {
 	outerPipes := regexp.MustCompile(`(?m)^\| (.*) \|$`)
 	for page, want := range pages {
 		want = strings.ReplaceAll(outerPipes.ReplaceAllString(want, "$1"), "--- | ", "---|")
-		want = shorter.Replace(want)
+		want = strings.ReplaceAll(shorter.Replace(want), " | \n", "\n")
 		file := filepath.Join("../../..", page)
 		if *update {
 			if err := os.WriteFile(file, []byte(want), 0o644); err != nil {

@@ -69,7 +69,7 @@ func standardValues(t *testing.T) map[string]string {
 
 const referenceHead = `# Configuration
 
-Generated from the code, like [payhub.example.yaml](../../deploy/payhub.example.yaml).
+Generated from the code, like [payhub.example.yaml](../../deploy/payhub.example.yaml). A blank default is empty.
 
 Flags override environment variables, which override the file (` + "`--config`" + ` or ` + "`PAYHUB_CONFIG`" + `). A flag has the name of its key (` + "`--engine.nodeId 1`" + `),
 except for addresses (` + "`--grpc-listen`" + `). In flags and variables, write lists and objects as YAML; lists of strings may also be comma-separated.
@@ -100,8 +100,8 @@ func reference(t *testing.T, defaults map[string]string) string {
 }
 
 func code(text string) string {
-	if text == `""` {
-		return "empty"
+	if text == `""` || text == "[]" || text == "{}" {
+		return ""
 	}
 	return "`" + cell(text) + "`"
 }
