@@ -95,7 +95,8 @@ type handler struct {
 
 // unknown answers what is no operation.
 func unknown(c *call) (any, error) {
-	return nil, &problem{Status: http.StatusNotFound, Title: "NOT_FOUND", Detail: "there is no " + c.Method + " " + c.URL.Path + "; docs/compatibility/zeebe.md lists what there is"}
+	detail := "there is no " + c.Method + " " + c.URL.Path + "; docs/compatibility/zeebe.md lists what there is"
+	return nil, &problem{Status: http.StatusNotFound, Title: "NOT_FOUND", Detail: detail}
 }
 
 // xmlText is an answer that is written as it is, as XML.

@@ -209,7 +209,8 @@ func engineWarnings(engine *enginenode.Node) (list []string) {
 	}
 	for _, id := range space.GivenUp {
 		list = append(list, fmt.Sprintf("exporter %s was dropped to keep payments running: the log retained for it had nearly filled a disk. It receives nothing "+
-			"until it is enabled again (repair its target, then run payhub exporter enable %s; docs/guides/integrate/audit.md describes the gap)", id, id))
+			"until it is enabled again (repair its target, then run payhub exporter enable %s; "+
+			"docs/guides/integrate/audit.md describes the gap)", id, id))
 	}
 	for i, h := range engine.Hosted() {
 		if err := h.Replica.Full(); err != nil && i == 0 { // it is one disk

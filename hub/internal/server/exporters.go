@@ -72,7 +72,8 @@ func readExporters(ctx context.Context, c *config.Loaded) (list []configuredExpo
 			err = fmt.Errorf("the id %s is in use: give each exporter an id of its own", one.id)
 		}
 		if err != nil {
-			return nil, usage("configuration", fmt.Sprintf("exporters: entry %d (%v): %s", i+1, settings["kind"], err), "see docs/guides/integrate/audit.md")
+			return nil, usage("configuration", fmt.Sprintf("exporters: entry %d (%v): %s", i+1, settings["kind"], err),
+				"see docs/guides/integrate/audit.md")
 		}
 		seen[one.id] = true
 		list = append(list, one)

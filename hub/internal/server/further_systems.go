@@ -63,10 +63,10 @@ func readableSystems(h *Host) (systemsByTenant, error) {
 
 func furtherForExecutor(tenants []config.Tenant, all map[payment.Place]ams.System) executor.FurtherSystems {
 	further := executor.FurtherSystems{
-		At: func(at payment.Place) (ams.System, bool) { return all[at], all[at] != nil }, ByTenant: map[string][]tenant.System{},
+		At: func(at payment.Place) (ams.System, bool) { return all[at], all[at] != nil }, ByTenant: map[string]executor.SystemChooser{},
 	}
 	for _, t := range tenants {
-		further.ByTenant[t.ID] = systemsOf(t)
+		further.ByTenant[t.ID] = tenant.Tenant{Systems: systemsOf(t)}
 	}
 	return further
 }

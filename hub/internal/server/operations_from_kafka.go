@@ -21,7 +21,8 @@ func fillFromKafka(ctx context.Context, n *node, store *ops.Store) (func() expor
 	}
 	reader, err := kafka.NewReader(settings)
 	if err != nil {
-		return nil, usage("configuration", "operations.source is kafka, but its exporter cannot be used: "+err.Error(), "see docs/guides/integrate/audit.md")
+		return nil, usage("configuration", "operations.source is kafka, but its exporter cannot be used: "+err.Error(),
+			"see docs/guides/integrate/audit.md")
 	}
 	source := &opsstore.Topics{Store: store, Connect: reader.Connect, Names: reader.Topics, JSON: reader.JSON, Log: n.log.With("part", "operations store")}
 	n.background(source.Run)

@@ -1,6 +1,6 @@
 // Package mask hides personal data and secrets before they leave the process: in logs, and in the records that exporters send
-// (docs/guides/operate/personal-data.md). In records and in variables, every string is hidden unless its field is listed as readable. A value is
-// replaced by a pseudonym, the same for the same value, so that records can still be joined.
+// (docs/guides/operate/personal-data.md). In records and in variables, every string is hidden unless its field is listed as readable.
+// A value is replaced by a pseudonym, the same for the same value, so that records can still be joined.
 package mask
 
 import (

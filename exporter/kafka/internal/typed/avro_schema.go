@@ -14,7 +14,8 @@ func AvroSchema() string { return avroSchema }
 var avroSchema = func() string {
 	of := whole.avroType(map[*message]bool{}).(avroRecord)
 	of.Namespace = string((&recordpb.Record{}).ProtoReflect().Descriptor().ParentFile().Package())
-	of.Doc = "A record of payhub's audit stream; docs/guides/integrate/audit.md says what it means. The value is in the field that valueType names. " +
+	of.Doc = "A record of payhub's audit stream; docs/guides/integrate/audit.md says what it means. " +
+		"The value is in the field that valueType names. " +
 		"A field whose name ends in Json holds JSON text. recordJson is the whole record, where there is no such field or it does not fit."
 	var text strings.Builder
 	out := json.NewEncoder(&text)

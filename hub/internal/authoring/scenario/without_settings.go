@@ -27,9 +27,9 @@ func (r *run) bareHub() Hub {
 	}
 	// It needs no Journals, because the ledger writes no memos.
 	e := executor.New(func(id string) (ams.System, bool) { return systemAt(payment.Place{Tenant: id}) }, nil, executor.Alone{})
-	e.Further = executor.FurtherSystems{At: systemAt, ByTenant: map[string][]tenant.System{}}
+	e.Further = executor.FurtherSystems{At: systemAt, ByTenant: map[string]executor.SystemChooser{}}
 	for id, t := range r.Setup.Tenants {
-		e.Further.ByTenant[id] = t.systems()
+		e.Further.ByTenant[id] = tenant.Tenant{Systems: t.systems()}
 	}
 	e.Rails = func(payment.Place) (rail.Rail, bool) { return mockRail{r.places}, true }
 	e.Suspense = func(tenant string, currency money.Currency) string {

@@ -7,10 +7,11 @@ import (
 
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/rules/payers"
 	"github.com/payhub/payhub/internal/payment"
 )
+
+const mojaloopRail = "mojaloop"
 
 // runDue waits for the date of a scheduled payment, and then reports the settings that it takes.
 func runDue(ctx context.Context, d *delivery) (Verdict, error) {
@@ -79,7 +80,7 @@ func awaitDue(ctx context.Context, d *delivery) Verdict {
 	p := d.payment
 	pause := payment.Age(d.Now, p.Terms.ExecuteAt)
 	// A Mojaloop payment looks its payee up only once, and its hooks must see the holder of the due date.
-	if payee := *p.Leg(payment.PayeeLeg); mayChangeHands(p, payee) && payee.Rail != tenant.SchemeMojaloop && p.Failure == nil {
+	if payee := *p.Leg(payment.PayeeLeg); mayChangeHands(p, payee) && payee.Rail != mojaloopRail && p.Failure == nil {
 		_, err := d.safeguards.BindParty(ctx, p, payee.ID, func() (payers.Binding, error) { return lookUpHolder(ctx, d, payee) })
 		if err != nil {
 			pause = min(pause, payment.PollBackoff(p.History.AcceptedAt, d.Now))

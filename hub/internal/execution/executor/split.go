@@ -5,21 +5,29 @@ import (
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/connectors/rail"
-	"github.com/payhub/payhub/hub/internal/config/tenant"
+	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/payment"
 )
 
 // FurtherSystems are the account systems that tenants have beside their default one. The zero value has none.
 type FurtherSystems struct {
-	At func(place payment.Place) (ams.System, bool)
-	// ByTenant says which accounts and parties each system has.
-	ByTenant map[string][]tenant.System
+	At       func(place payment.Place) (ams.System, bool)
+	ByTenant map[string]SystemChooser
+}
+
+// SystemChooser says which of a tenant's further systems has an account or a party; "" is the default one.
+type SystemChooser interface {
+	SystemOfAccount(account string) string
+	SystemOf(party contract.Party) string
 }
 
 // systemOf returns the id of the further system that has a leg's account or party; "" for the default one.
 func (f FurtherSystems) systemOf(l payment.Leg) string {
-	t := tenant.Tenant{Systems: f.ByTenant[l.Tenant]}
-	if l.Account != "" {
+	t := f.ByTenant[l.Tenant]
+	switch {
+	case t == nil:
+		return ""
+	case l.Account != "":
 		return t.SystemOfAccount(l.Account)
 	}
 	return t.SystemOf(l.Party)

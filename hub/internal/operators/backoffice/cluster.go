@@ -136,7 +136,8 @@ func (c Cluster) judge() []Finding {
 	}
 	for _, e := range c.Exporters {
 		if e.GivenUp {
-			find(Wait, "Fix its target, then run payhub exporter enable "+e.ExporterID+". See docs/guides/integrate/audit.md for how to recover the missed records.",
+			find(Wait, "Fix its target, then run payhub exporter enable "+e.ExporterID+
+				". See docs/guides/integrate/audit.md for how to recover the missed records.",
 				"The exporter %s was disabled to keep payments running: the log retained for it had nearly filled a disk.", e.ExporterID)
 		}
 		for _, p := range e.Partitions {

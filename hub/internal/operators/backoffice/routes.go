@@ -213,5 +213,6 @@ func (a *API) Register(mux *http.ServeMux) {
 
 // notServed answers paths that this version does not have.
 func (a *API) notServed(w http.ResponseWriter, r *http.Request) {
-	a.answer(w, r, nil, refuse(http.StatusNotFound, "see docs/guides/operate/work.md for the endpoints", "%s %s is not available in this version", r.Method, r.URL.Path))
+	a.answer(w, r, nil, refuse(http.StatusNotFound, "see docs/guides/operate/work.md for the endpoints",
+		"%s %s is not available in this version", r.Method, r.URL.Path))
 }
