@@ -4,7 +4,7 @@ import { readFile } from 'node:fs/promises';
 import { test } from 'node:test';
 import { confirm } from './acts.mjs';
 import { fits, open, visit } from './browser.mjs';
-import { approve, call, eventually, origin } from './hub.mjs';
+import { approve, call, eventually, send } from './hub.mjs';
 
 /** Has a file paid whose rows go to these phone numbers, and gives the batch's id. */
 export async function batch(name, payees, tenant = 'greenbank', amount = '1.05') {

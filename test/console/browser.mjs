@@ -31,7 +31,7 @@ export async function open(path, { dark = false, name = '', width = 1440, height
   page.on('dialog', d => { bad.push('dialog: ' + d.message()); d.dismiss().catch(() => {}); });
   page.on('pageerror', e => bad.push('error: ' + e.stack));
   const isProbe = m => /\/(v2\/authentication\/me|sim\/demo)$/.test(m.location().url); // a hub may have no login, and no demo
-  page.on('console', m => { if (m.type() === 'error' && !isProbe(m) && !(allow ?? /$^/).test(m.text())) bad.push('console: ' + m.text()); });
+  page.on('console', m => { if (m.type() === 'error' && !isProbe(m) && !(allow ?? /$^/).test(m.text())) bad.push(`console: ${m.text()} (${m.location().url})`); });
   await page.goto(`${origin}/console${path}`);
   return {
     page, context, bad,
