@@ -40,11 +40,13 @@ const wallets = createServer(async (r, w) => {
 await new Promise(listening => wallets.listen(0, '127.0.0.1', listening).unref());
 const rails = `[{id: slow, kind: http, url: "http://127.0.0.1:${slowRail.address().port}"}]`;
 
-// Importing this module as hub.mjs?fourEyes=…&rails=… starts a further hub. The rails are greenbank's, and greenbank has its other settings.
+// Importing this module as hub.mjs?fourEyes=…&rails=… starts a further hub. The rails, in JSON, are greenbank's, and greenbank has its other settings.
 // login=none starts one without a login, and login=keys adds --keys to that.
 const options = new URL(import.meta.url).searchParams;
+// A hub with a login gives its simulated rail no key of its own accord.
+const greenRails = [...JSON.parse(options.get('rails') ?? '[]'), { id: 'simrail', kind: 'simulated', incomingKeys: ['dev'] }];
 // redbank pays by stuck.bpmn, whose worker is this test, and goldbank by a flow without legs; a refund needs a second person.
-const tenants = `[{id: greenbank, rails: ${options.get('rails') ?? '[]'}, ${options.get('greenbank') ?? ''}}, `
+const tenants = `[{id: greenbank, rails: ${JSON.stringify(greenRails)}, ${options.get('greenbank') ?? ''}}, `
   + `{id: bluebank, rails: ${rails}}, `
   + '{id: redbank, flows: {payment-transfer: stuck-transfer}, defaultPayee: bluebank, reconciliation: {maxExplained: {charge: {USD: "50.00"}}}}, '
   + `{id: kenbank, country: KE, rails: [{id: wallets, kind: http, url: "http://127.0.0.1:${wallets.address().port}"}]}, `

@@ -262,7 +262,7 @@ function correcting() {
     const dialog = s.page.getByRole('dialog');
     await dialog.getByRole('textbox', { name: 'Account' }).fill('green-1');
     await dialog.getByLabel('Staff have posted the debit').check();
-    await dialog.getByText('a credit-only system is debited by hand').waitFor();
+    await dialog.getByText('payhub can debit this account itself.').waitFor();
     assert.match(await dialog.locator('.command code').textContent(), /--account green-1 --by-hand /);
     await s.done();
   });
