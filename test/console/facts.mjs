@@ -1,10 +1,13 @@
 // A preview is the plan that runs, a failure names its cause and its next step, and nothing that is typed is lost.
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
+import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
+import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { confirm } from './acts.mjs';
 import { fits, open, visit } from './browser.mjs';
+import { newFolder } from './demo.mjs';
 
 const file = name => new URL(name, import.meta.url).pathname;
 const button = (scope, name) => scope.getByRole('button', { name, exact: true });
@@ -57,7 +60,7 @@ async function refundDialog(page, label = 'Refund') {
 function previews() {
   test('a refund shows each fee before it is made, and can return the payment’s', async () => {
     const id = await purchase('fees');
-    const { page, done } = await show('/payments/' + id);
+    const { page, done } = await show('/payments/' + id, { allow: /404/ }); // The refund's page is opened before the store may have it.
     const dialog = page.getByRole('dialog');
     await button(page, 'Refund').click();
     await dialog.getByText('Corner Grocer has only 100.00 USD available, and this takes 100.25 USD.').waitFor();
@@ -184,6 +187,7 @@ function failures() {
     const french = await show('/payments/' + short, { route: inFrench });
     await french.page.getByText('Le solde du payeur est insuffisant pour 100,25 USD, dont 0,25 USD de frais.').waitFor();
     await french.page.locator('.djs-label').filter({ hasText: 'Réserver' }).first().waitFor();
+    await french.page.getByText('Frais de 0,25 USD, qui n’ont pas été prélevés').waitFor();
     await fits(french.page, 'failed-fr');
     await french.done();
   });
@@ -199,7 +203,22 @@ function failures() {
     await page.getByRole('link', { name: 'View refund' }).click();
     await page.getByRole('heading', { name: '100.00 USD from Corner Grocer to Amina Diallo' }).waitFor();
     await page.locator('main header').getByText('Failed', { exact: true }).waitFor();
+    await visit(page, '/payments?requests=true');
+    await page.getByRole('row', { name: 'Refund' }).filter({ hasText: '100.00' }).getByText('Started', { exact: true }).waitFor();
     await done();
+  });
+
+  test('an imported payment says that payhub cannot act on it, and how its status is changed', async () => {
+    const exported = join(newFolder(), 'export.csv');
+    writeFileSync(exported, 'transaction_id,request_id,outcome,completed_at,amount,currency\nold-1,wage-1,,,1250.50,USD\n');
+    await hub.payhub('phee', 'import', exported, '--tenant', 'greenbank');
+    const { page, done } = await show('/search?q=wage-1', { route: inFrench });
+    await page.getByText('Le paiement est importé de Payment Hub EE').waitFor();
+    await page.getByText('importez de nouveau sa ligne').waitFor();
+    assert.equal(await button(page, 'Statuer').count(), 0);
+    await fits(page, 'imported-fr');
+    await done();
+    await assert.rejects(act('/transfers/old-1/refund'), /"code":"imported"/);
   });
 
   test('an amount is typed in the form of the language, and an ambiguous one is named', async () => {
@@ -293,8 +312,9 @@ export function facts() {
     before(async () => {
       await new Promise(listening => rail.listen(0, '127.0.0.1', listening).unref());
       hub = await import('./hub.mjs?' + new URLSearchParams({
-        fourEyes: '[none]', rails: `[{id: wallets, kind: http, url: "http://127.0.0.1:${rail.address().port}"}]`,
-        greenbank: 'hooks: {payer: {fees: {decision: demo-tariff, refunds: true}}}, payerLimits: [{period: day, currency: USD, amount: "1000.00"}]',
+        fourEyes: '[none]', rails: JSON.stringify([{ id: 'wallets', kind: 'http', url: `http://127.0.0.1:${rail.address().port}` }]),
+        greenbank: 'hooks: {payer: {fees: {decision: demo-tariff, refunds: true}}}, importedPayments: true, '
+          + 'payerLimits: [{period: day, currency: USD, amount: "1000.00"}]',
       }));
       await hub.payhub('deploy', file('../../hub/internal/server/demo/tariff.dmn'));
     });

@@ -21,14 +21,14 @@ const pages = {
   [`/instances/${halted.instance}`]: 'Post to the ledger', '/inbox': 'transfer-fulfilled', [`/inbox/${lost}`]: 'Possible matches', '/processes': 'A transfer that the test posts',
   [`/processes/${processes[0].processDefinitionKey}`]: 'Active instances', '/workers': 'payhub.payment.deliver', '/actions': 'Audit trail', '/cluster': 'Healthy',
   '/decisions': 'Evaluations', '/tasks': 'No tasks.', '/reconciliations': 'Dry run', '/breaks': 'No breaks match.', '/days': 'No reconciled days.', '/accounts': 'green-1', '/accounts/greenbank/green-1': '-10.50 USD',
-  '/keys/shop?tenant=greenbank': 'No webhook, batch or waiting payment is left.', '/webhooks': 'No webhooks', '/keys': 'No API keys',
+  '/keys/shop?tenant=greenbank': 'No webhook, batch, agreement or waiting payment is left.', '/webhooks': 'No webhooks', '/keys': 'No API keys',
   '/suspense': 'No money is in suspense.', '/places': 'greenbank/simrail', '/search?q=27710101999': '42.00', '/nowhere': 'This page does not exist',
 };
 
 const engineers = /^\/(incidents|instances|processes|workers|cluster|decisions)/;
 
 export function screens() {
-  for (const dark of [false, true]) {
+  for (const dark of process.env.TORTURE ? [false, true] : [false]) {
     test(`every screen shows what there is and serves everybody, ${dark ? 'dark' : 'light'}`, async () => {
       const s = await open('/', { dark });
       for (const [path, text] of Object.entries(pages)) {

@@ -9,7 +9,8 @@ import { fits, offences, open, visit } from './browser.mjs';
 import { inFrench } from './facts.mjs';
 
 export const productsOfGreenbank = 'hooks: {payer: {fees: {decision: demo-tariff}, committed: {process: gift}}}, '
-  + 'grants: [{name: gift, process: gift, from: {account: green-shop}, to: payer, most: "1", limit: {period: day, amount: "99", currency: USD}}]';
+  + 'grants: [{name: gift, process: gift, from: {account: green-shop}, to: payer, most: "1", limit: {period: day, amount: "99", currency: USD}}, '
+  + '{name: order, process: customer-standing-order, from: holder, to: counterparty, most: "500", limit: {period: month, amount: "600", currency: USD}}]';
 
 const button = (scope, name) => scope.getByRole('button', { name, exact: true });
 const asClient = key => ({ 'Platform-TenantId': 'greenbank', 'Idempotency-Key': randomUUID(), ...(key && { Authorization: 'Bearer ' + key }) });
@@ -123,6 +124,8 @@ function keys(hubOf) {
     await pay(hub, '8.43', key, { executeAt: new Date(Date.now() + 86_400_000).toISOString() });
     await pay(hub, '8.44', key, { to: { type: 'MSISDN', id: '27713803912', institution: 'bluebank' } });
     await hub.eventually('it is refunded', () => hub.call('POST', `/v1/payments/${paid.id}/refunds`, { amount: '1.45' }, asClient(key)));
+    const order = { holder: parties.from, counterparty: parties.to, variables: { amount: 250, firstDate: '2099-01-03', months: 12 } };
+    await hub.call('POST', '/v1/processes/customer-standing-order/instances', order, asClient(key));
     assert.equal((await hub.send('/v1/payments?colour=red', { headers: asClient(key) })).status, 400);
     const count = async (query, user = 'gita') => (await hub.call('GET', '/api/v1/' + query, undefined, { 'X-Operator': user })).items.length;
     await hub.eventually('all is listed', async () => await count('transfers?createdBy=till&amount=8.44') && await count('transfers?createdBy=till&requests=true')
@@ -149,11 +152,12 @@ function keys(hubOf) {
     await region('Rejected requests').getByText('colour').waitFor();
     await left.getByText('8.43 USD, scheduled').waitFor();
     await left.getByText('Webhook', { exact: true }).waitFor();
+    await left.getByText('customer-standing-order, active').waitFor();
     assert.deepEqual(await offences(page), []);
     await fits(page, 'key');
 
     const french = await open(`/keys/${id}`, { origin: hub.origin, name: 'vera', route: inFrench });
-    await french.page.getByRole('region', { name: 'Ce qui continue sans la clé' }).getByText('Paiement', { exact: true }).waitFor();
+    await french.page.getByRole('region', { name: 'Ce qui continue sans la clé' }).getByText('8,43 USD, programmé pour le').waitFor();
     assert.equal(await button(french.page, 'Tout arrêter').count(), 0);
     await fits(french.page, 'key-french');
     await french.done();
@@ -162,9 +166,13 @@ function keys(hubOf) {
     await confirm(page, 'the key of till has leaked', 'Pending approval');
     await page.keyboard.press('Escape');
     await hub.approve('the key of till has leaked');
-    await left.getByText('No webhook, batch or waiting payment is left.').waitFor();
+    await left.getByText('No webhook, batch, agreement or waiting payment is left.').waitFor();
     await region('Webhooks').getByText('Disabled').waitFor();
     await hub.eventually('the payment is cancelled', () => count('transfers?amount=8.43&state=ABORTED'));
+    await visit(page, '/actions');
+    await page.getByRole('row', { name: 'the key of till has leaked' }).getByRole('link').first().click();
+    await page.getByText('The agreement is cancelled. Payments that it has started continue.').waitFor();
+    await fits(page, 'key-stopped');
     await done();
   });
 }

@@ -1914,7 +1914,7 @@ paths:
       operationId: listKeyLeftovers
       tags: [actions]
       summary: "List what continues without an API key"
-      description: "Its webhooks, its scheduled, running and held batches, and its payments that can still be cancelled."
+      description: "Its webhooks, its scheduled, running and held batches, its active agreements, and its payments that can still be cancelled."
       parameters:
         - {name: tenant, in: path, required: true, schema: {type: string}}
         - {name: key, in: path, required: true, description: "the name or the id of the key", schema: {type: string}}
@@ -1930,7 +1930,7 @@ paths:
       operationId: stopKey
       tags: [actions]
       summary: "Stop what continues without an API key"
-      description: "Disables the listed webhooks, and cancels the listed batches and payments."
+      description: "Disables the listed webhooks, and cancels the listed batches, agreements and payments."
       parameters:
         - {name: tenant, in: path, required: true, schema: {type: string}}
         - {name: key, in: path, required: true, description: "the name or the id of the key", schema: {type: string}}
@@ -3513,8 +3513,16 @@ components:
           type: array
           items:
             type: object
-            required: [kind, id, detail]
-            properties: {kind: {type: string, enum: [webhook, batch, agreement, payment]}, id: {type: string}, detail: {type: string}}
+            required: [kind, id, detail, state]
+            properties:
+              kind: {type: string, enum: [webhook, batch, agreement, payment]}
+              id: {type: string}
+              detail: {type: string, description: "the other fields as an English text"}
+              state: {type: string, enum: [active, failing, paused, scheduled, running, held, unconfirmed, unsent]}
+              name: {type: string, description: "a webhook's address, or an agreement's process"}
+              amount: {$ref: "#/components/schemas/Amount"}
+              rows: {type: integer, description: "of a batch"}
+              executeAt: {type: string, format: date-time}
     Place:
       type: object
       required: [tenantId, kind, state, backlog, calls, failures, p50Millis, p99Millis]
@@ -4786,7 +4794,7 @@ components:
             side: {type: string, enum: [payer, payee]}
             debit: {$ref: "#/components/schemas/Amount"}
             fee: {$ref: "#/components/schemas/Amount"}
-            period: {type: string, description: "of the payer's limit: hour, day, week or month"}
+            period: {type: string, description: "of the payer's limit: hour, day, week, month or ever"}
         undone: {type: string, enum: [RETURNED, PARTLY_RETURNED, REFUNDED, PARTLY_REFUNDED]}
     Volumes:
       type: object

@@ -100,7 +100,7 @@ func (i importedPayments) explain(r *http.Request, err error) error {
 		return err
 	}
 	return refuse(http.StatusConflict, "to change its status, import its row again with another outcome",
-		"the payment is imported from Payment Hub EE, so payhub cannot act on it")
+		"the payment is imported from Payment Hub EE, so payhub cannot act on it").with(contract.Fact{Code: "imported"})
 }
 
 // fill completes a first page that is empty, if its filter has nothing but one id and a tenant.

@@ -99,6 +99,11 @@ func TestEveryWarningAndKindOfActionHasAText(t *testing.T) {
 	wantTexts(t, inGo(t, `ActionKind = "([\w-]+)"`, root+"flows/contract"), "action.kind.%s")
 }
 
+func TestEveryExceptionOfTheHubHasATextInTheQueueAndOnItsPage(t *testing.T) {
+	names := found(t, `/exceptions\.go$`, `"([a-z]+\.[a-z-]+)"`, "../work")
+	wantTexts(t, names, "exception.%s", "item.exceptions.%s")
+}
+
 func TestEveryNameInTheBuiltInFlowsIsInFrench(t *testing.T) {
 	french := found(t, `/fr/steps\.ts$`, `(?m)^  ['"](.+)['"]: '`, textsDir)
 	const element = `<(?:bpmn:)?(?:process|subProcess|callActivity|sequenceFlow|\w*(?:[tT]ask|Gateway|Event))`

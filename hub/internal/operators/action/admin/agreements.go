@@ -20,8 +20,10 @@ func (k *Kinds) activeAgreements(ctx context.Context, tenant, creator string) (a
 			return nil, err
 		}
 		for _, a := range found.Items {
-			target := contract.ActionTarget{Tenant: tenant, Instance: a.InstanceKey}
-			all = append(all, Leftover{"agreement", a.Agreement.ID, a.Process + ", active", target})
+			all = append(all, Leftover{
+				Kind: "agreement", ID: a.Agreement.ID, Detail: a.Process + ", active", State: "active", Name: a.Process,
+				target: contract.ActionTarget{Tenant: tenant, Instance: a.InstanceKey},
+			})
 		}
 		page.After = found.Next
 	}
@@ -35,13 +37,14 @@ func (k *Kinds) cancelAgreement(ctx context.Context, a contract.OperatorAction, 
 		return contract.ActionItem{}, err
 	}
 	if s, found := journal.AgreementIn(view); !found || s.Tenant != t.Tenant || s.Agreement.CreatedBy != a.Reference {
-		return action.Failed("the engine no longer has the agreement"), nil
+		return action.Failed("the engine no longer has the agreement").Stating(contract.Fact{Code: "agreement-gone"}), nil
 	}
 	switch state, err := k.Orders.Agreements.Cancel(ctx, view); {
 	case err != nil:
 		return contract.ActionItem{}, err
 	case state == contract.AgreementCompleted:
-		return action.Failed("the agreement has been completed"), nil
+		return action.Failed("the agreement has been completed").Stating(contract.Fact{Code: "ended-before-stop"}), nil
 	}
-	return action.Succeeded("the agreement is cancelled; payments that it has started continue"), nil
+	const cancelled = "the agreement is cancelled; payments that it has started continue"
+	return action.Succeeded(cancelled).Stating(contract.Fact{Code: "agreement-cancelled"}), nil
 }

@@ -25,9 +25,16 @@ type Leftovers struct {
 
 // Leftover is a webhook, a batch, an agreement or a payment.
 type Leftover struct {
-	Kind   string `json:"kind"`
-	ID     string `json:"id"`
+	Kind string `json:"kind"`
+	ID   string `json:"id"`
+	// Detail says in English what the fields below say.
 	Detail string `json:"detail"`
+	State  string `json:"state"`
+	// Name is a webhook's address, or an agreement's process.
+	Name      string          `json:"name,omitempty"`
+	Amount    contract.Amount `json:"amount,omitzero"`
+	Rows      int             `json:"rows,omitempty"`
+	ExecuteAt time.Time       `json:"executeAt,omitzero"`
 
 	target contract.ActionTarget
 }
@@ -41,7 +48,10 @@ func (k *Kinds) Leftovers(ctx context.Context, tenant, creator string) (Leftover
 	}
 	for _, w := range webhooks {
 		if w.State != webhook.Disabled {
-			all = append(all, Leftover{"webhook", w.ID, w.State + ", to " + w.URL, contract.ActionTarget{Tenant: tenant, Webhook: w.ID}})
+			all = append(all, Leftover{
+				Kind: "webhook", ID: w.ID, Detail: w.State + ", to " + w.URL, State: w.State, Name: w.URL,
+				target: contract.ActionTarget{Tenant: tenant, Webhook: w.ID},
+			})
 		}
 	}
 	batches, err := k.openBatches(ctx, tenant, creator)
@@ -55,20 +65,25 @@ func (k *Kinds) Leftovers(ctx context.Context, tenant, creator string) (Leftover
 	payments, err := k.Orders.Waiting(ctx, tenant, creator, action.MaxTargets+1)
 	all = append(append(all, batches...), agreements...)
 	for _, p := range payments {
-		detail := fmt.Sprintf("%s %s, %s", p.Amount, p.Currency, waitOf(p, k.Orders.Now()))
-		all = append(all, Leftover{"payment", p.ID, detail, contract.ActionTarget{Tenant: tenant, TransactionID: p.ID}})
+		all = append(all, leftoverPayment(tenant, p, k.Orders.Now()))
 	}
 	return Leftovers{Items: all[:min(len(all), action.MaxTargets)], More: len(all) > action.MaxTargets}, err
 }
 
-func waitOf(p public.Payment, now time.Time) string {
+func leftoverPayment(tenant string, p public.Payment, now time.Time) Leftover {
+	left := Leftover{
+		Kind: "payment", ID: p.ID, State: "unsent", Amount: contract.Amount{Value: p.Amount, Currency: p.Currency},
+		target: contract.ActionTarget{Tenant: tenant, TransactionID: p.ID},
+	}
+	wait := "not sent yet"
 	switch {
 	case p.ExecuteAt.After(now):
-		return "scheduled for " + p.ExecuteAt.Format(time.RFC3339)
+		left.State, left.ExecuteAt, wait = "scheduled", p.ExecuteAt, "scheduled for "+p.ExecuteAt.Format(time.RFC3339)
 	case p.NextAction != nil, p.Kind == payment.KindRequest:
-		return "waits for a confirmation"
+		left.State, wait = "unconfirmed", "waits for a confirmation"
 	}
-	return "not sent yet"
+	left.Detail = fmt.Sprintf("%s %s, %s", p.Amount, p.Currency, wait)
+	return left
 }
 
 // openBatches returns a creator's batches that are scheduled, running or held.
@@ -102,12 +117,16 @@ func (k *Kinds) openBatches(ctx context.Context, tenant, creator string) (all []
 }
 
 func leftoverBatch(tenant string, s batch.Summary, now time.Time) Leftover {
-	state := "running"
+	left := Leftover{
+		Kind: "batch", ID: s.BatchID, State: "running", Rows: s.Total, target: contract.ActionTarget{Tenant: tenant, Batch: s.BatchID},
+	}
+	wait := "running"
 	switch executeAt := time.UnixMilli(s.ExecuteAt).UTC(); {
 	case s.Status == batch.Held:
-		state = "held for an approval"
+		left.State, wait = "held", "held for an approval"
 	case executeAt.After(now):
-		state = "scheduled for " + executeAt.Format(time.RFC3339)
+		left.State, left.ExecuteAt, wait = "scheduled", executeAt, "scheduled for "+executeAt.Format(time.RFC3339)
 	}
-	return Leftover{"batch", s.BatchID, fmt.Sprintf("%d rows, %s", s.Total, state), contract.ActionTarget{Tenant: tenant, Batch: s.BatchID}}
+	left.Detail = fmt.Sprintf("%d rows, %s", s.Total, wait)
+	return left
 }

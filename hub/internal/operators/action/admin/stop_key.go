@@ -73,7 +73,7 @@ func (k *Kinds) cancelBatch(ctx context.Context, a contract.OperatorAction, t co
 	case err != nil:
 		return contract.ActionItem{}, err
 	case s.Status == batch.Completed:
-		return action.Failed("the batch has been completed"), nil
+		return action.Failed("the batch has been completed").Stating(contract.Fact{Code: "ended-before-stop"}), nil
 	}
-	return action.Succeeded("the batch is cancelled; rows that were sent continue"), nil
+	return action.Succeeded("the batch is cancelled; rows that were sent continue").Stating(contract.Fact{Code: "batch-cancelled"}), nil
 }

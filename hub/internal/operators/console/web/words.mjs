@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { runnerImport } from 'vite';
 
 const file = new URL('../../words/english.json', import.meta.url);
-const shared = /^(item|work|entry|next|decision|kind|operation|break|action\.kind|does|moves|risk|warning|legs\.role|fact|reason|advice)\.|^effect\.(movements|total)$/;
+const shared = /^(item|work|entry|next|decision|kind|operation|break|action\.kind|does|moves|risk|warning|legs\.role|fact|reason|advice|exception)\.|^effect\.(movements|total)$/;
 
 const { module: { en } } = await runnerImport('./src/texts/en.ts');
 const keys = Object.keys(en).filter(key => shared.test(key)).sort();

@@ -5,6 +5,9 @@ import { language, named, t } from './texts/index.svelte';
 /** What names a payment. One that a scheme brought shares its transaction id with the payer's side of it, when that is here too. */
 export const idOf = (x: Transfer) => (x.tenantId ? x.transactionId : x.processInstanceKey);
 
+/** Whether a payment is one of Payment Hub EE's. It has no flow, no postings and no history here. */
+export const isImported = (x: Transfer): boolean => x.processInstanceKey === '0';
+
 /** The decimals of a currency by ISO 4217, which a browser's own table does not always follow. */
 export function decimals(currency: string): number {
   if (/^(BIF|CLP|DJF|GNF|ISK|JPY|KMF|KRW|PYG|RWF|UGX|VND|VUV|XAF|XOF|XPF)$/.test(currency)) return 0;
@@ -129,8 +132,10 @@ export const some = (text?: string) => /[1-9]/.test(text ?? '');
 /** The name of a payment's payer or payee, or else the party's number. */
 export const nameOf = (x: Transfer, side: 'payer' | 'payee'): string => x.details?.summary?.[`${side}Name`] || party(x[side]);
 
-/** The state that a payment is shown in. It stays COMMITTED when its money is in suspense or has gone back. */
+/** The state that a payment is shown in. It stays COMMITTED when its money is in suspense or has gone back.
+ * The request of a refund stays ACCEPTED when that refund fails. */
 export function shownState(x: Transfer): string {
+  if (x.state === 'ACCEPTED' && x.details?.summary?.kind === 'refund') return 'STARTED';
   if (x.state !== 'COMMITTED') return x.state;
   const undone = x.details?.summary?.undone, suspense = x.details?.suspense;
   if (!suspense) return undone ?? x.state;

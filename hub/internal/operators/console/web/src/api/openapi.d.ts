@@ -1596,7 +1596,7 @@ export interface paths {
         };
         /**
          * List what continues without an API key
-         * @description Its webhooks, its scheduled, running and held batches, and its payments that can still be cancelled.
+         * @description Its webhooks, its scheduled, running and held batches, its active agreements, and its payments that can still be cancelled.
          */
         get: operations["listKeyLeftovers"];
         put?: never;
@@ -1618,7 +1618,7 @@ export interface paths {
         put?: never;
         /**
          * Stop what continues without an API key
-         * @description Disables the listed webhooks, and cancels the listed batches and payments.
+         * @description Disables the listed webhooks, and cancels the listed batches, agreements and payments.
          */
         post: operations["stopKey"];
         delete?: never;
@@ -3053,7 +3053,17 @@ export interface components {
                 /** @enum {string} */
                 kind: "webhook" | "batch" | "agreement" | "payment";
                 id: string;
+                /** @description the other fields as an English text */
                 detail: string;
+                /** @enum {string} */
+                state: "active" | "failing" | "paused" | "scheduled" | "running" | "held" | "unconfirmed" | "unsent";
+                /** @description a webhook's address, or an agreement's process */
+                name?: string;
+                amount?: components["schemas"]["Amount"];
+                /** @description of a batch */
+                rows?: number;
+                /** Format: date-time */
+                executeAt?: string;
             }[];
         };
         Place: {
@@ -4434,7 +4444,7 @@ export interface components {
                 side?: "payer" | "payee";
                 debit?: components["schemas"]["Amount"];
                 fee?: components["schemas"]["Amount"];
-                /** @description of the payer's limit: hour, day, week or month */
+                /** @description of the payer's limit: hour, day, week, month or ever */
                 period?: string;
             };
             /** @enum {string} */

@@ -9,7 +9,6 @@
   import { textOf } from '../timeline';
   import Answer from './Answer.svelte';
   import Outcome from './Outcome.svelte';
-  import Said from './Said.svelte';
   import Technical from './Technical.svelte';
   import Time from './Time.svelte';
 
@@ -42,7 +41,7 @@
           </li>
         {/each}
         {#each x.failedStarts ?? [] as start, i (i)}
-          <li><span class="what wrap">{t('story.failedStart', { name: start.name, code: start.failure.code })} <span class="soft"><Said text={start.failure.message} /></span></span></li>
+          <li><span class="what wrap">{t('story.failedStart', { name: start.name })} <span class="soft">{reasonOf(start.failure.code)}<Technical texts={[start.failure.message]} /></span></span></li>
         {/each}
         {#if x.incomplete}<li class="soft">{t('record.incomplete')}</li>{/if}
       </ol>

@@ -29,7 +29,7 @@
     {#each transfers as x (x.processInstanceKey)}
       {@const summary = x.details?.summary}
       {@const [payer, payee] = [nameOf(x, 'payer'), nameOf(x, 'payee')]}
-      {@const [name, number] = ledByPayer(x) ? [payer, party(x.payer)] : [payee, party(x.payee)]}
+      {@const [name, number, other] = ledByPayer(x) ? [payer, party(x.payer), payee] : [payee, party(x.payee), payer]}
       {@const sum = amount(x.amount, x.currency)}
       <tr class="leads">
         <td class="who">
@@ -37,7 +37,7 @@
             <a data-lead href={to('/payments/' + part(idOf(x)), summary?.kind === 'refund' && x.request ? { request: 'true' } : {})} aria-label={t('payment.open', { amount: sum, currency: x.currency, payer, payee })}>{name || '–'}</a>
             {#if name !== number}<span class="soft small">{number}</span>{/if}
           </span>
-          <span class="soft small cut">{ledByPayer(x) ? t('payment.to', { name: payee }) : t('payment.from', { name: payer })}</span>
+          {#if other}<span class="soft small cut">{t(ledByPayer(x) ? 'payment.to' : 'payment.from', { name: other })}</span>{/if}
         </td>
         <td class="receipt">
           {#if summary?.receipt}<span class="mono cut" title={summary.receipt}>{summary.receipt}</span>{/if}

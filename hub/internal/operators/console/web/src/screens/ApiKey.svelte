@@ -4,18 +4,19 @@
   import { get } from '../api/call';
   import * as finance from '../api/finance';
   import * as payhub from '../api/payhub';
-  import type { Result } from '../api/types';
+  import type { Result, Schemas } from '../api/types';
   import { webhooks } from '../api/webhooks';
+  import { count, money } from '../format';
   import { load } from '../load.svelte';
   import ActButton from '../parts/ActButton.svelte';
   import Answer from '../parts/Answer.svelte';
   import KeyRows from '../parts/KeyRows.svelte';
   import Rejections from '../parts/Rejections.svelte';
-  import Technical from '../parts/Technical.svelte';
   import TenantChoice from '../parts/TenantChoice.svelte';
+  import Time from '../parts/Time.svelte';
   import TransferRows from '../parts/TransferRows.svelte';
   import { part, route, to } from '../route.svelte';
-  import { language, t } from '../texts/index.svelte';
+  import { t } from '../texts/index.svelte';
   import { say } from '../texts/keys';
   import { say as sayOfWebhook } from '../texts/webhooks';
 
@@ -43,6 +44,8 @@
   const pages: Record<string, (id: string) => string> = {
     webhook: webhook => to('/webhooks', { webhook }), batch: batch => to('/batches/' + part(batch)), payment: payment => to('/payments/' + part(payment)),
   };
+  const detailOf = ({ name, amount, rows, state }: Schemas['Leftovers']['items'][number]) =>
+    [name, money(amount?.amount, amount?.currency), rows && say('left.rows', { n: count(rows) }), say(`left.${state}`)].filter(Boolean).join(', ');
 </script>
 
 <div class="stack">
@@ -65,8 +68,8 @@
           {#each found?.items ?? [] as item (item.id)}
             <li>
               <strong>{say(`left.${item.kind}`)}</strong>
-              <a class="mono wrap" href={pages[item.kind]?.(item.id)}>{item.id}</a>
-              {#if language() === 'en'}<span class="soft wrap">{item.detail}</span>{:else}<Technical texts={[item.detail]} />{/if}
+              {#if pages[item.kind]}<a class="mono wrap" href={pages[item.kind](item.id)}>{item.id}</a>{:else}<span class="mono wrap">{item.id}</span>{/if}
+              <span class="soft wrap">{detailOf(item)}{#if item.executeAt}{' '}<Time at={item.executeAt} absolute />{/if}</span>
             </li>
           {:else}<li class="soft">{say('left.none')}</li>{/each}
           {#if found?.more}<li class="wait">{say('left.more')}</li>{/if}

@@ -152,10 +152,12 @@ export const en = {
   'request.RECEIVED': 'Received',
   'request.PENDING': 'Pending',
   'request.ACCEPTED': 'Accepted',
+  'request.STARTED': 'Started',
   'request.REJECTED': 'Rejected',
   'request.RECEIVED.means': 'The request is being validated.',
   'request.PENDING.means': 'Waiting for the payer’s consent, or for the payment to start.',
   'request.ACCEPTED.means': 'A payment was started. See that payment for the outcome.',
+  'request.STARTED.means': 'The refund’s payment was started. See that payment for the outcome.',
   'request.REJECTED.means': 'No payment will be made.',
   'request.transfer': 'Resulting payment',
 

@@ -155,10 +155,12 @@ export const fr: Texts = {
   'request.RECEIVED': 'Reçue',
   'request.PENDING': 'En attente',
   'request.ACCEPTED': 'Acceptée',
+  'request.STARTED': 'Lancé',
   'request.REJECTED': 'Rejetée',
   'request.RECEIVED.means': 'La demande est en cours de validation.',
   'request.PENDING.means': 'En attente du consentement du payeur ou du lancement du paiement.',
   'request.ACCEPTED.means': 'Un paiement a été initié. Consultez-le pour connaître le résultat.',
+  'request.STARTED.means': 'Le paiement du remboursement a été lancé. Consultez-le pour connaître le résultat.',
   'request.REJECTED.means': 'Aucun paiement ne sera effectué.',
   'request.transfer': 'Paiement associé',
 

@@ -66,6 +66,7 @@ export const reasonsEn = {
   'limit.day': 'daily',
   'limit.week': 'weekly',
   'limit.month': 'monthly',
+  'limit.ever': 'lifetime',
 
   'advice.OUTCOME_UNKNOWN': 'payhub keeps checking. To decide yourself, first look up the operation in the account system or with the provider.',
   'advice.POSSIBLE_DUPLICATE': 'Compare both with the provider’s statement. Decide “Failed” if it is the same money, and “Succeeded” if it is not.',
@@ -125,5 +126,8 @@ export const reasonsEn = {
   'exception.rail.return': 'The provider reports a return that could not be booked.',
   'exception.payment.succeeded-late': 'The provider has made a payment that was given up. Ask its sender whether the money must go back.',
   'exception.payment.contradicted': 'An operator marked a payment as paid, and the provider or the account system denies that.',
+  'exception.payment.collected-twice': 'A rail has collected a payment late, after the payer was asked again. If the payer has paid twice, refund one.',
+  'exception.payment.start-failed': 'A payment that a flow or hook was to make has failed. Remove the cause, and pay it anew if it is still owed.',
+  'exception.grant.not-taken-back': 'A grant’s money may be due back, but its payments are past their retention. Check the books, and take it back with a new payment.',
   'exception.batch.row-paid-twice': 'A row of a batch may have been paid twice.',
 };

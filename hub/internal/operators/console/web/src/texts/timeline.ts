@@ -17,7 +17,7 @@ export const timelineEn = {
   'story.until': 'Until',
   'story.again': 'next attempt at',
   'story.by': 'by {name}',
-  'story.failedStart': 'The start “{name}” has failed ({code}).',
+  'story.failedStart': 'The start “{name}” has failed.',
 
   'entry.accepted': 'Accepted',
   'entry.accepted.scheduled': 'Accepted, and scheduled for {date}',

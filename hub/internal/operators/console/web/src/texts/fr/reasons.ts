@@ -68,6 +68,7 @@ export const reasonsFr: Record<keyof typeof reasonsEn, string> = {
   'limit.day': 'journalier',
   'limit.week': 'hebdomadaire',
   'limit.month': 'mensuel',
+  'limit.ever': 'à vie',
 
   'advice.OUTCOME_UNKNOWN': 'payhub continue d’interroger. Pour statuer vous-même, recherchez d’abord l’opération dans le système de comptes ou auprès du fournisseur.',
   'advice.POSSIBLE_DUPLICATE': 'Comparez les deux au relevé du fournisseur. Déclarez l’échec s’il s’agit des mêmes fonds, et la réussite sinon.',
@@ -127,5 +128,8 @@ export const reasonsFr: Record<keyof typeof reasonsEn, string> = {
   'exception.rail.return': 'Le fournisseur signale un retour qui n’a pas pu être comptabilisé.',
   'exception.payment.succeeded-late': 'Le fournisseur a exécuté un paiement abandonné. Demandez à son émetteur si l’argent doit revenir.',
   'exception.payment.contradicted': 'Un opérateur a déclaré un paiement payé, ce que le fournisseur ou le système de comptes dément.',
+  'exception.payment.collected-twice': 'Un rail a encaissé un paiement en retard, après une nouvelle demande au payeur. S’il a payé deux fois, remboursez-en un.',
+  'exception.payment.start-failed': 'Un paiement qu’un flux ou un produit devait faire a échoué. Supprimez la cause, puis refaites-le s’il est encore dû.',
+  'exception.grant.not-taken-back': 'Des fonds versés sous une autorisation sont peut-être à reprendre, mais leurs paiements ne sont plus conservés. Vérifiez les livres, puis reprenez-les par un nouveau paiement.',
   'exception.batch.row-paid-twice': 'Une ligne d’un lot a peut-être été payée deux fois.',
 };

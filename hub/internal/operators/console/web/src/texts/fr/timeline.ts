@@ -19,7 +19,7 @@ export const timelineFr: Record<keyof typeof timelineEn, string> = {
   'story.until': 'Jusqu’au',
   'story.again': 'prochain essai le',
   'story.by': 'par {name}',
-  'story.failedStart': 'Le lancement « {name} » a échoué ({code}).',
+  'story.failedStart': 'Le lancement « {name} » a échoué.',
 
   'entry.accepted': 'Accepté',
   'entry.accepted.scheduled': 'Accepté, et programmé pour le {date}',
