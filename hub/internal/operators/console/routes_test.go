@@ -32,25 +32,31 @@ var (
 )
 
 // deniedRoutes returns the routes that a literal may name, if staff can use none of them. A literal that ends in a slash is continued.
-func deniedRoutes(literal string) (denied []string) {
+func deniedRoutes(literal string) []string {
 	wanted := strings.Split(placeholder.ReplaceAllString(literal, "*"), "/")
 	last := len(wanted) - 1
-	for pattern, rule := range auth.HTTPRules {
+	var exact, matching []string
+	for pattern := range auth.HTTPRules {
 		route := strings.Split(pattern[strings.Index(pattern, "/"):], "/")
 		if wanted[last] == "" && len(route) > last && route[last] != "" {
 			route = append(route[:last:last], "")
 		} else if wanted[last] == "" {
 			continue // The pattern only responds with 404.
 		}
-		if !slices.EqualFunc(route, wanted, func(r, w string) bool { return r == w || strings.HasPrefix(r, "{") }) {
-			continue
+		if slices.EqualFunc(route, wanted, func(r, w string) bool { return r == w || strings.HasPrefix(r, "{") }) {
+			matching = append(matching, pattern)
 		}
-		if isForStaff(rule) {
-			return nil
+		if slices.Equal(route, wanted) {
+			exact = append(exact, pattern)
 		}
-		denied = append(denied, pattern)
 	}
-	return denied
+	if len(exact) > 0 { // /v2/jobs/activation is not the job of /v2/jobs/{key}.
+		matching = exact
+	}
+	if slices.ContainsFunc(matching, func(pattern string) bool { return isForStaff(auth.HTTPRules[pattern]) }) {
+		return nil
+	}
+	return matching
 }
 
 // deniedCalls returns the paths in a line of source that no staff role can use. The function engine adds /v2 to its path.
