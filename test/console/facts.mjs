@@ -204,7 +204,7 @@ function failures() {
     await page.getByRole('heading', { name: '100.00 USD from Corner Grocer to Amina Diallo' }).waitFor();
     await page.locator('main header').getByText('Failed', { exact: true }).waitFor();
     await visit(page, '/payments?requests=true');
-    await page.getByRole('row', { name: 'Refund' }).filter({ hasText: '100.00' }).getByText('Started', { exact: true }).waitFor();
+    await page.locator(`tr:has(a[href*="${actionResult.items[0].refundId}"])`).getByText('Started', { exact: true }).waitFor();
     await done();
   });
 

@@ -3,9 +3,9 @@ import { generateKeyPairSync, sign } from 'node:crypto';
 import { createServer } from 'node:http';
 import { text as bodyOf } from 'node:stream/consumers';
 
-/** A user's name is also its only group. dev has every role of staff, and robot those of programs. */
+/** A user's name is also its group, and amina is among the reviewers too. dev has every role of staff, and robot those of programs. */
 const roles = [
-  { role: 'operator', groups: ['ada', 'amina', 'dev'] },
+  { role: 'operator', groups: ['ada', 'reviewers', 'dev'] },
   { role: 'approver', groups: ['grace', 'dev'] },
   { role: 'viewer', groups: ['vera'], tenants: ['greenbank'] },
   { role: 'operator', groups: ['gita'], tenants: ['greenbank'] },
@@ -19,7 +19,8 @@ const keys = generateKeyPairSync('ec', { namedCurve: 'P-256' });
 export function token(user, claims) {
   const encoded = value => Buffer.from(JSON.stringify(value)).toString('base64url');
   const now = Math.floor(Date.now() / 1000);
-  const body = { iss: issuer, aud: 'payhub', sub: user, preferred_username: user, groups: [user], iat: now, exp: now + 3600, ...claims };
+  const groups = user === 'amina' ? [user, 'reviewers'] : [user];
+  const body = { iss: issuer, aud: 'payhub', sub: user, preferred_username: user, groups, iat: now, exp: now + 3600, ...claims };
   const text = `${encoded({ alg: 'ES256', kid: 'k' })}.${encoded(body)}`;
   return `${text}.${sign('sha256', Buffer.from(text), { key: keys.privateKey, dsaEncoding: 'ieee-p1363' }).toString('base64url')}`;
 }

@@ -41,6 +41,15 @@ function misdrawn(ids) {
   });
 }
 
+/** Deploys a file in the open dialog. The first attempt only requests the approval of a second user. */
+async function deployApproved(dialog, name, text) {
+  await dialog.getByLabel('BPMN, DMN').setInputFiles({ name, mimeType: 'application/xml', buffer: Buffer.from(text) });
+  await dialog.getByRole('button', { name: 'Deploy' }).click();
+  await dialog.getByRole('alert').getByText('needs a second user\'s approval').waitFor();
+  await approve('DeployResource at the engine');
+  await dialog.getByRole('button', { name: 'Deploy' }).click();
+}
+
 export function models() {
   test('a large diagram opens with readable labels, and counters cover no event', async () => {
     const { instances } = await call('GET', `/api/v1/transfers/${(await paid({ amount: '1.13' })).transactionId}`);
@@ -99,7 +108,7 @@ export function models() {
 
   test('a flow is downloaded, changed and deployed, and an instance is migrated to the new version', async () => {
     const { processInstanceKey, processDefinitionKey } = await payout();
-    const s = await open(`/processes/${processDefinitionKey}`, { name: 'ada', allow: /status of 400/ });
+    const s = await open(`/processes/${processDefinitionKey}`, { allow: /status of 40[09]/ });
     const [download] = await Promise.all([s.page.waitForEvent('download'), s.page.getByRole('link', { name: 'Download BPMN' }).click()]);
     const xml = await readFile(await download.path(), 'utf8');
     assert.equal(xml, await readFile(local('elements.bpmn'), 'utf8'));
@@ -107,10 +116,7 @@ export function models() {
     await s.page.getByRole('main').getByRole('link', { name: 'Flows' }).click();
     await s.page.getByRole('button', { name: 'Deploy' }).click();
     const dialog = s.page.getByRole('dialog');
-    async function deploy(text) {
-      await dialog.getByLabel('BPMN, DMN').setInputFiles({ name: download.suggestedFilename(), mimeType: 'application/xml', buffer: Buffer.from(text) });
-      await dialog.getByRole('button', { name: 'Deploy' }).click();
-    }
+    const deploy = text => deployApproved(dialog, download.suggestedFilename(), text);
     await deploy(xml.slice(0, 500));
     await dialog.getByRole('alert').getByText('payout.bpmn').waitFor();
     await deploy(xml.replaceAll('"notify"', '"send_sms"').replace('Notify each recipient', 'Send an SMS'));
@@ -144,13 +150,10 @@ export function models() {
   });
 
   test('a DMN 1.5 expression is displayed as text', async () => {
-    const s = await open('/decisions');
+    const s = await open('/decisions', { allow: /status of 409/ });
     await s.page.getByRole('button', { name: 'Deploy' }).click();
-    await s.page.getByLabel('BPMN, DMN').setInputFiles({
-      name: 'greeting.dmn', mimeType: 'application/xml', buffer: Buffer.from(`<definitions xmlns="https://www.omg.org/spec/DMN/20230324/MODEL/" id="greetings" name="Greetings" namespace="test">
-        <decision id="greeting" name="Greeting"><variable name="greeting" /><literalExpression><text>"&lt;b>hello&lt;/b>"</text></literalExpression></decision></definitions>`),
-    });
-    await s.page.getByRole('dialog').getByRole('button', { name: 'Deploy' }).click();
+    await deployApproved(s.page.getByRole('dialog'), 'greeting.dmn', `<definitions xmlns="https://www.omg.org/spec/DMN/20230324/MODEL/" id="greetings" name="Greetings" namespace="test">
+        <decision id="greeting" name="Greeting"><variable name="greeting" /><literalExpression><text>"&lt;b>hello&lt;/b>"</text></literalExpression></decision></definitions>`);
     await s.page.getByRole('status').getByRole('button', { name: 'Close' }).click();
     await s.page.getByRole('link', { name: 'Greeting' }).click();
     await s.page.getByText('"<b>hello</b>"').waitFor();

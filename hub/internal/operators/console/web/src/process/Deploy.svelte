@@ -73,6 +73,7 @@
         <label><span>{t('deploy.files')}</span><input type="file" name="resources" accept=".bpmn,.dmn,.form,.yaml,.yml,.xml" multiple required /></label>
         <p class="effect">{t('deploy.effect')}</p>
         {#if problem}<Trouble {problem} />{/if}
+        {#if problem?.status === 409}<p class="wait">{t('deploy.approval')}</p>{/if}
         <div class="row"><button type="button" onclick={close}>{t('cancel')}</button><button class="main" disabled={busy}>{t(busy ? 'act.busy' : 'deploy')}</button></div>
       </form>
     {/if}

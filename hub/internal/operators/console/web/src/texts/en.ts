@@ -448,6 +448,7 @@ export const en = {
   'deploy': 'Deploy',
   'deploy.title': 'Deploy resources',
   'deploy.files': 'BPMN, DMN, form or YAML files',
+  'deploy.approval': 'If a second user must approve, the request now waits under Actions. Deploy the same files again after the approval.',
   'deploy.effect': 'A changed file becomes the latest version, which new instances use at once. Running instances keep their version.',
   'deploy.warnings': 'Warnings:',
   'deploy.unchecked': 'The files were not checked. Run payhub lint.',

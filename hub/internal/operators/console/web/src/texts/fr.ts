@@ -451,6 +451,7 @@ export const fr: Texts = {
   'deploy': 'Déployer',
   'deploy.title': 'Déployer des ressources',
   'deploy.files': 'Fichiers BPMN, DMN, YAML ou formulaires',
+  'deploy.approval': 'Si un second utilisateur doit approuver, la demande attend sous Actions. Déployez de nouveau les mêmes fichiers après l’approbation.',
   'deploy.effect': 'Un fichier modifié devient la dernière version, utilisée aussitôt par les nouvelles instances. Les instances en cours conservent leur version.',
   'deploy.warnings': 'Avertissements :',
   'deploy.unchecked': 'Les fichiers n’ont pas été vérifiés. Lancez payhub lint.',
