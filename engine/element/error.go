@@ -35,7 +35,7 @@ func throwError(x *Execution, code, message string, variables record.Document) *
 // throwOutwards triggers the nearest event that catches an error or an escalation, and returns it: at the instance itself, at
 // the scopes around it, then at the call activity that called the process instance, and so on.
 func (x *Execution) throwOutwards(t bpmn.EventType, code string, variables record.Document, others *[]string) *bpmn.Element {
-	fromStep := len(variables) > 0 && x.hasStepJob()
+	fromStep := len(variables) > 0 && x.hasJobThatSetsFacts()
 	for key := x.Key; key >= 0; {
 		e := x.View.ElementInstance(key)
 		_, element := x.View.Element(e)

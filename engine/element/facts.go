@@ -26,7 +26,7 @@ func factsOf(s *step.Step, processInstance int64) facts {
 	return f
 }
 
-// IsFact reports whether only the model of a process instance, and the workers of its steps, may set a variable.
+// IsFact reports whether only the model of a process instance, and the workers of its steps and sources, may set a variable.
 func IsFact(s *step.Step, processInstance int64, name string) bool {
 	return factsOf(s, processInstance).has(name)
 }
@@ -80,14 +80,14 @@ func (x *Execution) withoutFacts(receiver *bpmn.Element, doc record.Document) re
 	return without(doc, func(name string) bool { return f.dropped(receiver, name) })
 }
 
-func (x *Execution) hasStepJob() bool {
+func (x *Execution) hasJobThatSetsFacts() bool {
 	job := x.View.Job(x.instance().JobKey)
-	return job != nil && x.isStep(job.Type)
+	return job != nil && x.setsFacts(job.Type)
 }
 
-func (x *Execution) isStep(jobType string) bool {
+func (x *Execution) setsFacts(jobType string) bool {
 	j := step.JournalOf(x.Step, x.Value.ProcessInstanceKey)
-	return j != nil && j.IsStep(jobType)
+	return j != nil && (j.IsStep(jobType) || j.IsFactSource(jobType))
 }
 
 // calledResult is withoutFacts for the variables of a called instance. That returns only the facts of which it has a source.

@@ -123,7 +123,7 @@ func AddToBatch(s *step.Step, batch *record.JobBatch, key int64, job *record.Job
 // CompleteJob has the element instance of a completed job go on with the job's variables.
 func CompleteJob(s *step.Step, e *state.ElementInstance, jobType string, variables record.Document) {
 	x := execution(s, e)
-	if len(variables) > 0 && !x.isStep(jobType) {
+	if len(variables) > 0 && !x.setsFacts(jobType) {
 		variables = x.withoutFacts(x.Element, variables)
 	}
 	x.triggering(x.Element.ID, variables)

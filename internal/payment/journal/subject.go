@@ -53,17 +53,20 @@ func (s Subject) Scope() payment.Scope { return payment.Scope{Tenant: s.Tenant, 
 
 // Open returns the journal that the instance starts with. It needs data format 9.
 func (s Subject) Open() *sdk.Journal {
-	var protected []string // Users and operators cannot set these. A notification decides nothing.
-	switch s.Hook {
-	case contract.HookScreening, contract.HookFees:
-		protected = []string{"payment", "role", contract.VarTally}
-	case contract.HookCommitted:
-		protected = []string{"payment", "role", contract.VarTally, contract.VarBalance, contract.VarStartedPayment, contract.VarRequest}
+	// A name keeps users and operators from setting a variable, and a fact also workers and messages.
+	tally := []string{"payment", "role", contract.VarTally, record.Fact(contract.VarTally, contract.JobPaymentTally)}
+	starts := []string{
+		contract.VarRequest, contract.VarBalance, record.Fact(contract.VarBalance, contract.JobPaymentBalance),
+		contract.VarStartedPayment, record.Fact(contract.VarStartedPayment, contract.JobPaymentStart),
 	}
-	rules := &enginepb.JournalRules{Protected: protected}
-	if s.Agreement != nil {
-		rules.Protected = []string{contract.VarBalance, contract.VarStartedPayment, contract.VarRequest}
-		rules.Constant = []string{contract.VarHolder, contract.VarCounterparty, contract.VarAgreement}
+	rules := &enginepb.JournalRules{}
+	switch { // A notification decides nothing.
+	case s.Agreement != nil:
+		rules.Protected, rules.Constant = starts, []string{contract.VarHolder, contract.VarCounterparty, contract.VarAgreement}
+	case s.Hook == contract.HookCommitted:
+		rules.Protected = append(tally, starts...)
+	case s.Hook == contract.HookScreening, s.Hook == contract.HookFees:
+		rules.Protected = tally
 	}
 	return &sdk.Journal{Name: entrySubject, Variables: s, Rules: rules}
 }

@@ -142,3 +142,37 @@ func TestAProcessThatAHookCallsIsStrictWithoutItsVariables(t *testing.T) {
 	runModels(t, hookedCase+`cases: [expect: {state: RECEIVED, incident: "there is no variable 'listed'"}]`,
 		line("bound", withheld), line("own", script("not(listed = true)", "allowed")))
 }
+
+func TestNothingEarnsAGrantWithForgedFacts(t *testing.T) {
+	const (
+		forged   = `{tally: {count: 9}, balance: {available: "9"}, startedPayment: {state: ABORTED}, payment: ` + small + `, role: payee}`
+		settings = "settings: init\ntenants: {greenbank: {accounts: {own: {balance: 100 USD}}, %s grants: [{name: gift, process: bound, " +
+			`from: {account: own}, to: %s, most: "50", limit: {period: day, amount: "50", currency: USD}}]}}` + "\n"
+		paidTwice = "cases: [{%s, expect: {balances: {own: 98}}}]"
+		areTrue   = `number(balance.available) > 9 and startedPayment.state = "COMMITTED"`
+	)
+	money := func(name, request string) string {
+		return task("payhub.payment."+name, `<z:ioMapping><z:input source='=`+request+`' target="request"/></z:ioMapping>`)
+	}
+	gift := func(name, condition string) string {
+		return money("start", `{name: "`+name+`", grant: "gift", amount: if `+condition+` then 1 else 20, wait: true}`)
+	}
+	for _, e := range entrances {
+		play, between := strings.Replace(e.play, "FORGED", forged, 1), strings.ReplaceAll(e.node, "NAME", "balance")
+		t.Run(e.name+" in a committed hook", func(t *testing.T) {
+			bound := fmt.Sprintf(settings, "hooks: {payer: {committed: {process: bound}}},", "payer") + "payment: {amount: 300 USD}\n"
+			runModels(t, bound+fmt.Sprintf(paidTwice, play),
+				line("bound", money("tally", `{name: "all", key: 1, window: "PT1H"}`), money("balance", "{}"), gift("a", "true"), between,
+					gift("b", areTrue+" and tally.count = 1 and not("+isSmall+")")))
+		})
+		t.Run(e.name+" in an agreement", func(t *testing.T) {
+			const open = "steps: [open: {process: bound}"
+			opened := open + "], " + play
+			if later, hasSteps := strings.CutPrefix(play, "steps: ["); hasSteps {
+				opened = open + ", " + later
+			}
+			runModels(t, fmt.Sprintf(settings, "", "holder")+fmt.Sprintf(paidTwice, opened),
+				line("bound", money("balance", "{}"), gift("a", "true"), between, gift("b", areTrue)))
+		})
+	}
+}
