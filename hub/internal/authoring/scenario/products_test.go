@@ -3,6 +3,7 @@ package scenario_test
 import (
 	"fmt"
 	"html"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -131,7 +132,7 @@ func runProducts(t testing.TB, source string, further ...sdk.Resource) *scenario
 	return report
 }
 
-// BenchmarkTenHooksAgainstOne reports what payments cost with ten hooks of a kind, as a multiple of what they cost with one. Each hook
+// BenchmarkTenHooksAgainstOne reports the CPU time of payments with ten hooks of a kind, as a multiple of that with one. Each hook
 // counts its payment, and a committed one also starts a payment. Run it with -benchtime 1x.
 func BenchmarkTenHooksAgainstOne(b *testing.B) {
 	cost := func(hook, last string, hooks int) time.Duration {
@@ -146,10 +147,18 @@ func BenchmarkTenHooksAgainstOne(b *testing.B) {
 		}
 		const file = "settings: init\ntenants: {greenbank: {accounts: {own: {balance: 1000 USD}}, fees: {accounts: {USD: own}}, " +
 			"hooks: {payer: {%s: [%s]}}, grants: [%s]}}\ncases: [{steps: [%s], expect: {state: COMMITTED}}]"
-		steps := strings.Repeat("pay: {amount: 10 USD}, ", 30)
-		report := runProducts(b, fmt.Sprintf(file, hook, strings.Join(entries, ","), strings.Join(grants, ","), steps), models...)
-		mustPass(b, report)
-		return report.Cases[0].Duration
+		leastOfThree := func(further int) time.Duration {
+			steps := strings.Repeat("pay: {amount: 10 USD}, ", further)
+			source, times := fmt.Sprintf(file, hook, strings.Join(entries, ","), strings.Join(grants, ","), steps), make([]time.Duration, 3)
+			for i := range times {
+				runtime.GC()
+				began := scenario.CPUTime(b)
+				mustPass(b, runProducts(b, source, models...))
+				times[i] = scenario.CPUTime(b) - began
+			}
+			return slices.Min(times)
+		}
+		return leastOfThree(31) - leastOfThree(1) // The difference leaves out the set-up.
 	}
 	for b.Loop() {
 		for hook, last := range map[string]string{

@@ -5,6 +5,7 @@ import (
 	"runtime"
 	"slices"
 	"strconv"
+	"syscall"
 	"testing"
 	"time"
 
@@ -96,18 +97,27 @@ func (c *Crowd) Grow(process string, count int) {
 	runtime.GC()
 }
 
-// MedianPayment makes the case's payment many times, and returns the median time that one takes to commit.
+// MedianPayment makes the case's payment many times, and returns the median CPU time that one takes to commit.
 func (c *Crowd) MedianPayment() time.Duration {
 	r, ctx, times := c.run, c.b.Context(), make([]time.Duration, 500)
 	for i := range times {
-		began := time.Now()
+		began := CPUTime(c.b)
 		c.must(r.pay(ctx, r.Setup.Payment))
 		c.must(r.advance(ctx, 0))
-		times[i] = time.Since(began)
+		times[i] = CPUTime(c.b) - began
 		if paid, err := r.read(ctx, r.latest()); err != nil || paid.status().State != contract.Committed {
 			c.b.Fatalf("the payment is %+v: %v", paid.status(), err)
 		}
 	}
 	slices.Sort(times)
 	return times[len(times)/2]
+}
+
+// CPUTime returns what the process has used so far. Unlike the clock, it does not count the time that other programs take.
+func CPUTime(b *testing.B) time.Duration {
+	var usage syscall.Rusage
+	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &usage); err != nil {
+		b.Fatal(err)
+	}
+	return time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
 }
