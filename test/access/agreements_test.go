@@ -24,7 +24,7 @@ func TestWhoMayOpenSeeAndCancelAnAgreement(t *testing.T) {
 		)
 		h := startWith(t, newProvider(t), "--hub.tenants", tenants)
 		for _, example := range []string{"customer-standing-order", "instalments"} {
-			h.run("administrator", "deploy", "../../examples/"+example)
+			h.run("deployer", "deploy", "../../examples/"+example)
 		}
 		bank, blue := h.client("bank", "--tenant", "greenbank"), h.client("blue", "--tenant", "bluebank")
 		app := h.client("app", "--tenant", "greenbank", "--account", "MSISDN/"+greenPhone)

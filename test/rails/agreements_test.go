@@ -97,7 +97,7 @@ func TestAnAgreementPaysNothingTwiceAfterARestore(t *testing.T) {
 		for id, state := range map[string]string{kept: "COMPLETED", lost: "COMPLETED", cancelled: "CANCELLED"} {
 			expectAgreement(h, id, state)
 		}
-		openRent(h, "one left", blueParty, http.StatusCreated)
+		openRent(h, "one-left", blueParty, http.StatusCreated)
 		time.Sleep(70 * time.Second)
 		h.expectBooks("green-1 930.00")
 		h.expectNoWork()

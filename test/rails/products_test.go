@@ -68,6 +68,7 @@ func TestAPaymentGetsAndShowsItsProducts(t *testing.T) {
 		if got, _ := json.Marshal(shown.Products); string(got) != want {
 			h.t.Errorf("the products are\n%s, want\n%s", got, want)
 		}
+		time.Sleep(2 * time.Second) // The feed catches up.
 		if got := green.lastEvents()[transfer].Products; len(got) != len(shown.Products) {
 			h.t.Errorf("the last event has the products %+v", got)
 		}
