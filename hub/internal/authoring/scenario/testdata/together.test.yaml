@@ -1,4 +1,4 @@
-# Every example that is a hook, beside the flows of two other examples.
+# Every example that is a hook, beside flows and an agreement of other examples.
 settings: init
 tenants:
   greenbank:
@@ -19,6 +19,7 @@ tenants:
       - {<<: *grant, name: commission, process: agent-commission, to: payee}
       - {<<: *grant, name: overdraft, process: overdraft, from: payer.creditLine}
       - {<<: *grant, name: repayment, process: overdraft-repayment, from: payee, to: payee.creditLine}
+      - {<<: *grant, name: order, process: customer-standing-order, from: holder, to: counterparty}
     accounts:
       ann: {balance: 200 USD, attributes: {savings: ann-savings}}
       ann-savings: {balance: 0 USD}
@@ -46,3 +47,37 @@ cases:
     payment: {amount: 20 USD, payerRail: acme, payer: "MSISDN:254700000001", payee: "ACCOUNT_ID:shop", payeeTenant: greenbank}
     steps: [pay: {incoming: true}]
     expect: {payments: [COMMITTED, COMMITTED], balances: {shop: 10, shop-credit: 100, fees: 0, promotions: 100}}
+
+  - name: a purchase through escrow is screened and charged, and starts no committed hook
+    tenants: {greenbank: {flows: {payment-transfer: escrow}, escrowAccounts: [escrow], accounts: {escrow: {balance: 0 USD}}}}
+    payment: {amount: 99.75 USD, payer: "ACCOUNT_ID:ann", payee: "ACCOUNT_ID:shop", payeeTenant: greenbank}
+    variables: {customData: [{key: escrow, value: "true"}]}
+    steps: [advance: 1m, expect: {state: COMMITTED, balances: {escrow: 99.75}, asks: [release]}, confirm: {}]
+    expect: {started: [{name: release, state: COMMITTED}], balances: {ann: 98.45, ann-savings: 0, fees: 1.50, shop: 99.75, promotions: 100}}
+
+  - name: a withdrawal with a fallback is rounded up once, and its payouts allow no fee
+    mocks: {tell: {complete: {}}}
+    tenants:
+      greenbank:
+        flows: {payment-transfer: payout-fallback}
+        rails: &wallets [{id: wallets, kind: http, url: "https://wallets.example"}]
+        accounts: {withdrawals: {balance: 0 USD}}
+    payment: {amount: 99.75 USD, payer: "ACCOUNT_ID:ann", payee: "ACCOUNT_ID:withdrawals", payeeTenant: greenbank}
+    variables: {customData: [{key: wallet, value: "254700000002"}, {key: bankAccount, value: "0123456789"}]}
+    expect: {variables: {notice: NOT_PAID}, balances: {ann: 98.20, ann-savings: 0.25, fees: 1.50, withdrawals: 99.75}}
+
+  - name: a sweep and a repayment cannot both take one credit
+    tenants: {greenbank: {flows: {rail-collection: merchant-sweep}, rails: *wallets}}
+    payment: {amount: 5 USD, payerRail: wallets, payer: "MSISDN:254700000001", payee: "ACCOUNT_ID:shop", payeeTenant: greenbank}
+    expect: {started: [{state: COMMITTED}], balances: {shop: 0}}
+
+  - name: a customer's standing order gets the products of a transfer
+    steps:
+      - open:
+          process: customer-standing-order
+          holder: "ACCOUNT_ID:ann"
+          counterparty: "ACCOUNT_ID:shop"
+          institution: greenbank
+          variables: {amount: 19.75, firstDate: "2030-01-03", months: 1}
+      - advance: 72h
+    expect: {state: COMPLETED, balances: {ann: 179.83, ann-savings: 0.25, promotions: 99.62}}
