@@ -5,7 +5,6 @@ import (
 	"net/http"
 	"regexp"
 	"slices"
-	"strings"
 	"time"
 )
 
@@ -166,12 +165,6 @@ func (w *world) repeatOpenings() {
 	for _, a := range filter(w.agreements, func(a *agreement) bool { return a.order.era == w.era && !a.isCancelled() }) {
 		w.sendAgreement(a)
 	}
-}
-
-// lacksOnlyAgreements reports whether all that a recovery could not bring back are agreements that their caller can open again.
-func (w *world) lacksOnlyAgreements(result string) bool {
-	lost := filter(w.agreements, func(a *agreement) bool { return !a.isCancelled() && strings.Contains(result, a.id+" (") })
-	return len(lost) > 0 && len(lost) == strings.Count(result, "was not recovered")
 }
 
 func (w *world) cancelAgreement(a *agreement) {

@@ -214,7 +214,7 @@ func (w *world) restore(s step) {
 		w.repeatReports()
 		time.Sleep(2 * time.Minute)
 	}
-	if problem := w.hub.act("/recovery", object{}); problem != "" && !w.lacksOnlyAgreements(problem) {
+	if problem := w.hub.act("/recovery", object{}); problem != "" {
 		stop("the recovery fails: %s", problem)
 	}
 	w.canRestore = false

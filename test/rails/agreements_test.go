@@ -3,6 +3,7 @@ package rails
 import (
 	"fmt"
 	"net/http"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -87,7 +88,9 @@ func TestAnAgreementPaysNothingTwiceAfterARestore(t *testing.T) {
 		openRent(h, "lost", blueParty, http.StatusServiceUnavailable)
 		time.Sleep(90 * time.Second)
 		h.expectBooks("green-1 960.00")
-		h.awaitOutput(lost, "backup", "recover", "--reason", "a fire", "--watch")
+		if result := h.run("backup", "recover", "--reason", "a fire", "--watch"); !strings.Contains(result, "the agreement "+lost) {
+			h.t.Errorf("the recovery does not list the lost agreement: %s", result)
+		}
 		openRent(h, "both", blueParty, http.StatusConflict)
 		if again := openRent(h, "lost", blueParty, http.StatusCreated); again != lost {
 			h.t.Errorf("the agreement %s is opened again as %s", lost, again)

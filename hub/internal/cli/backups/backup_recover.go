@@ -133,6 +133,9 @@ func printRecovery(w io.Writer, r recovery.Report) {
 	for _, i := range r.Stopped {
 		fmt.Fprintln(w, i.StoppedLine())
 	}
+	for _, i := range r.LostAgreements {
+		fmt.Fprintln(w, i.LostAgreementLine())
+	}
 	if len(rows) > 0 {
 		kit.Table(w, []string{"NOT RECOVERED", "TENANT", "KEY", "AMOUNT", "LAST STATE", "BECAUSE"}, rows)
 	}

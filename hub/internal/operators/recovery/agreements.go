@@ -25,7 +25,7 @@ func (r *run) recoverAgreements(ctx context.Context) error {
 		}
 		r.LostAgreements = append(r.LostAgreements, Item{
 			TransactionID: id, Tenant: a.Tenant, CorrelationID: a.Agreement.Key, State: string(a.State),
-			Error: "this agreement of " + a.Process + " is lost: " + a.Agreement.CreatedBy + " can repeat its opening with the same key",
+			Error: a.Agreement.CreatedBy + " can open " + a.Process + " again with the same key",
 		})
 		return nil
 	})

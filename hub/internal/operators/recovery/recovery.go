@@ -48,7 +48,7 @@ type Report struct {
 	// Batches were recreated, and LostBatches could not be.
 	Batches     int    `json:"batches"`
 	LostBatches []Item `json:"lostBatches,omitempty"`
-	// LostAgreements were opened after the backup.
+	// LostAgreements were opened after the backup. Only their callers can open them again, so they do not fail the recovery.
 	LostAgreements []Item `json:"lostAgreements,omitempty"`
 	// Decisions counts the DMN files that were deployed again. LostModels must be deployed before the restored work continues.
 	Decisions  int    `json:"decisions"`
@@ -73,7 +73,7 @@ func (r Report) String() string {
 
 // NotRecovered lists all that needs an operator.
 func (r Report) NotRecovered() []Item {
-	return slices.Concat(r.LostModels, r.Failed, r.Released, r.LostBatches, r.LostAgreements)
+	return slices.Concat(r.LostModels, r.Failed, r.Released, r.LostBatches)
 }
 
 // Item is a payment that needs an operator, with its recorded state.
@@ -96,6 +96,11 @@ func (i Item) StoppedLine() string {
 		line += ", and payhub batch retry " + i.Batch + " pays it"
 	}
 	return line
+}
+
+// LostAgreementLine describes an item of [Report.LostAgreements] to an operator.
+func (i Item) LostAgreementLine() string {
+	return fmt.Sprintf("the agreement %s of %s (%s) is lost: %s", i.TransactionID, i.Tenant, i.State, i.Error)
 }
 
 func itemOf(t ops.Transfer, err error) Item {

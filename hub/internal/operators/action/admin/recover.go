@@ -3,6 +3,7 @@ package admin
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -92,35 +93,40 @@ func (k *Kinds) recover(ctx context.Context, a contract.OperatorAction) (contrac
 // maxListed bounds the entries of each list in the result of a recovery. The node's log has all of them.
 const maxListed = 20
 
+// listed logs each item, and returns the lines of the first ones. more is the format of a line that counts the rest.
+func listed[T any](items []T, more string, logAndDescribe func(T) string) (lines []string) {
+	for i, item := range items {
+		if line := logAndDescribe(item); i < maxListed {
+			lines = append(lines, line)
+		}
+	}
+	if len(items) > maxListed {
+		lines = append(lines, fmt.Sprintf(more, len(items)-maxListed))
+	}
+	return lines
+}
+
 func (k *Kinds) resultOf(report recovery.Report, lost []action.LostAction) contract.ActionItem {
-	lines, missing := []string{report.String()}, report.NotRecovered()
-	for i, item := range missing {
-		k.Actions.Log.Warn("a payment or batch was not recovered", "id", item.TransactionID, "state", item.State, "error", item.Error)
-		if i < maxListed {
-			lines = append(lines, fmt.Sprintf("%s (%s) was not recovered: %s", item.TransactionID, item.State, item.Error))
-		}
-	}
-	if len(missing) > maxListed {
-		lines = append(lines, fmt.Sprintf("the log of the node lists %d more", len(missing)-maxListed))
-	}
-	for i, item := range report.Stopped {
-		k.Actions.Log.Warn("a payment was lost in the restore before it paid", "id", item.TransactionID)
-		if i < maxListed {
-			lines = append(lines, item.StoppedLine())
-		}
-	}
-	if len(report.Stopped) > maxListed {
-		lines = append(lines, fmt.Sprintf("so do %d more, which the log of the node lists", len(report.Stopped)-maxListed))
-	}
-	for i, a := range lost {
-		k.Actions.Log.Warn("an operator's action was lost in the restore", "id", a.ID, "action", a.Kind, "by", a.By,
-			"state", a.State, "restoreRule", a.Rule)
-		if i < maxListed {
-			lines = append(lines, a.String())
-		}
-	}
-	if len(lost) > maxListed {
-		lines = append(lines, fmt.Sprintf("the log of the node lists %d more actions", len(lost)-maxListed))
-	}
+	log, missing := k.Actions.Log, report.NotRecovered()
+	lines := slices.Concat(
+		[]string{report.String()},
+		listed(missing, "the log of the node lists %d more", func(item recovery.Item) string {
+			log.Warn("a payment or batch was not recovered", "id", item.TransactionID, "state", item.State, "error", item.Error)
+			return fmt.Sprintf("%s (%s) was not recovered: %s", item.TransactionID, item.State, item.Error)
+		}),
+		listed(report.Stopped, "so do %d more, which the log of the node lists", func(item recovery.Item) string {
+			log.Warn("a payment was lost in the restore before it paid", "id", item.TransactionID)
+			return item.StoppedLine()
+		}),
+		listed(report.LostAgreements, "the log of the node lists %d more agreements", func(item recovery.Item) string {
+			log.Warn("an agreement was lost in the restore", "id", item.TransactionID, "state", item.State, "error", item.Error)
+			return item.LostAgreementLine()
+		}),
+		listed(lost, "the log of the node lists %d more actions", func(a action.LostAction) string {
+			log.Warn("an operator's action was lost in the restore", "id", a.ID, "action", a.Kind, "by", a.By,
+				"state", a.State, "restoreRule", a.Rule)
+			return a.String()
+		}),
+	)
 	return contract.ActionItem{Done: len(missing) == 0, Detail: strings.Join(lines, "; ")}
 }
