@@ -13,8 +13,8 @@ import (
 // taxAccount gets the excise, which is a second fee of the payer.
 const taxAccount = "tax"
 
-// listedAmount is rejected by the second screening hook.
-const listedAmount cents = 13_00
+// listedAmount is rejected by the second screening hook. It is not half of another amount, or refunds would be rejected too.
+const listedAmount cents = 17_00
 
 // welcome has no daily limit, because each account earns it once for ever.
 var welcome = grant{name: "welcome", from: promotions, to: "payer", most: 5_00}
