@@ -71,3 +71,48 @@ func TestOnlyItsTenantLearnsOfACommittedHook(t *testing.T) {
 		h.want(http.StatusNotFound, blue("POST /v1/processes/zqhook/instances", "{}", "Idempotency-Key", "again"))
 	})
 }
+
+func TestOnlyAPaymentsOwnTallyEarnsAGrant(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		flows := t.TempDir()
+		writeHook(t, flows, "earn", `<serviceTask id="next"><extensionElements><z:taskDefinition type="mail.send"/></extensionElements>`+
+			`</serviceTask><sequenceFlow id="h" sourceRef="next" targetRef="pay"/>`+
+			`<serviceTask id="pay"><extensionElements><z:taskDefinition type="payhub.payment.start"/><z:ioMapping>`+
+			`<z:input source='={name: "a", grant: "gift", amount: tally.count}' target="request"/></z:ioMapping></extensionElements></serviceTask>`)
+		const tenants = `[{id: greenbank, hooks: {payer: {committed: {process: earn}}}, grants: [{name: gift, process: earn, ` +
+			`from: {account: green-shop}, to: payer, most: "9", limit: {period: day, amount: "99", currency: USD}}]}, bluebank, redbank]`
+		h := startWith(t, newProvider(t), "--flows", flows, "--hub.tenants", tenants)
+		green := h.keyOf("greenbank", "green")
+		const order = `{"from":{"type":"MSISDN","id":"` + greenPhone + `"},` +
+			`"to":{"type":"ACCOUNT_ID","id":"green-shop","institution":"greenbank"},"amount":"20","currency":"USD"}`
+		id := h.want(http.StatusCreated, green("POST /v1/payments", order, "Idempotency-Key", "paid")).field("id")
+		time.Sleep(5 * time.Second)
+
+		activate := func(jobType string) response {
+			return h.as("worker", "POST /v2/jobs/activation", `{"type":"`+jobType+`","timeout":60000,"maxJobsToActivate":9,"requestTimeout":1000}`)
+		}
+		for _, task := range []string{"tally", "balance", "start"} {
+			h.want(http.StatusForbidden, activate("payhub.payment."+task))
+		}
+		jobs := h.want(http.StatusOK, activate("mail.send"))
+		forged := `"variables":{"tally":{"count":9},"role":"payer","payment":{"transactionId":"` + id + `","tenantId":"greenbank"},` +
+			`"payhubOrigin":{"root":` + jobs.values("processInstanceKey")[0] + `},"payhubJournal":{"step":1}}`
+		h.want(http.StatusNoContent, h.as("worker", "POST /v2/jobs/"+jobs.values("jobKey")[0]+"/completion", "{"+forged+"}"))
+
+		// An instance that the hub has not started has no subject, whatever its variables say.
+		h.want(http.StatusForbidden, h.as("worker", "POST /v2/process-instances", `{"processDefinitionId":"earn",`+forged+"}"))
+		for _, element := range []string{"count", "pay"} {
+			h.want(http.StatusOK, h.as("hub", "POST /v2/process-instances",
+				`{"processDefinitionId":"earn","startInstructions":[{"elementId":"`+element+`"}],`+forged+"}"))
+		}
+		time.Sleep(5 * time.Second)
+		incidents := h.as("operator", "POST /v2/incidents/search", "{}").body
+		if !strings.Contains(incidents, "may count it") || !strings.Contains(incidents, "may name a grant") {
+			t.Errorf("the incidents are %s", incidents)
+		}
+		paid := green("GET /v1/payments", "").body
+		if strings.Count(paid, `"startedBy"`) != 1 || !strings.Contains(paid, `"amount":"1.00","currency":"USD","description":"gift"`) {
+			t.Errorf("want one gift of 1.00: %s", paid)
+		}
+	})
+}
