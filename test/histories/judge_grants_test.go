@@ -18,7 +18,7 @@ func (w *world) judgeGrants() {
 		w.judgeGranted(p)
 	}
 	for _, parent := range filter(w.payments, func(p *payment) bool { return p.final() && !p.onlyBlue && !w.isGranted(p) }) {
-		own := filter(started, func(p *payment) bool { return p.Links.StartedBy == parent.ID })
+		own := filter(started, func(p *payment) bool { return p.Links.StartedBy == parent.transfer() })
 		w.judgeAccounting(parent, own)
 		w.judgeBounds(parent, own)
 	}

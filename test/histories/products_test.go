@@ -191,10 +191,10 @@ func (w *world) judgeRejectedStarts(parent *payment) {
 		wanted, account := s.amount(parent.Amount), w.accountAt(parent, s.grant.to)
 		ofParent, ofAccount := wanted, wanted
 		for _, p := range filter(w.payments, func(p *payment) bool { return p.Grant == s.grant.name && w.owners[p.ID] != nil }) {
-			if p.Links.StartedBy == parent.ID && p.Reference == s.name || w.owners[p.ID].payee != account {
+			if p.Links.StartedBy == parent.transfer() && p.Reference == s.name || w.owners[p.ID].payee != account {
 				continue
 			}
-			if ofAccount += p.Amount; p.Links.StartedBy == parent.ID {
+			if ofAccount += p.Amount; p.Links.StartedBy == parent.transfer() {
 				ofParent += p.Amount
 			}
 		}
@@ -209,7 +209,7 @@ func (w *world) judgeRejectedStarts(parent *payment) {
 func (w *world) judgeOnceForEver() {
 	earned := map[string]cents{}
 	for _, p := range filter(w.payments, func(p *payment) bool { return p.Grant == welcome.name }) {
-		if m := w.owners[p.ID]; m != nil && !w.wasAborted[p.Links.StartedBy] {
+		if m, parent := w.owners[p.ID], w.paymentNamed(p.Links.StartedBy); m != nil && (parent == nil || !w.wasAborted[parent.ID]) {
 			earned[m.payee] += w.creditedBy(p)
 		}
 	}
