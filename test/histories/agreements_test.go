@@ -193,6 +193,27 @@ func (w *world) finishAgreements() {
 	w.observe()
 }
 
+// listedAgreement is an item of /v1/agreements.
+type listedAgreement struct{ ID, State string }
+
+func (w *world) listAgreements() []listedAgreement {
+	return list[listedAgreement](w.hub, green, "/v1/agreements?account=ann&")
+}
+
+// awaitAgreements gives a start that waits for its payment's outcome its next polls, which are a minute apart. It reports whether it has
+// waited.
+func (w *world) awaitAgreements() bool {
+	haveEnded := func() bool {
+		return !slices.ContainsFunc(w.listAgreements(), func(l listedAgreement) bool { return l.State == "ACTIVE" })
+	}
+	if len(w.agreements) == 0 || haveEnded() {
+		return false
+	}
+	within(3*time.Minute, haveEnded)
+	w.finishPayments()
+	return true
+}
+
 var instalmentName = regexp.MustCompile(`\b(a\d+)\.([1-3])$`)
 
 // instalmentOf returns the start that a payment's description names, or nil.
@@ -228,13 +249,12 @@ func (w *world) judgeAgreements() {
 	if len(w.agreements) == 0 {
 		return
 	}
-	type listed struct{ ID, State string }
-	all := list[listed](w.hub, green, "/v1/agreements?account=ann&")
+	all := w.listAgreements()
 	for _, a := range w.agreements {
-		want := listed{a.id, map[bool]string{true: "CANCELLED", false: "COMPLETED"}[a.isCancelled()]}
-		shown := filter(all, func(l listed) bool { return l.ID == a.id })
+		want := listedAgreement{a.id, map[bool]string{true: "CANCELLED", false: "COMPLETED"}[a.isCancelled()]}
+		shown := filter(all, func(l listedAgreement) bool { return l.ID == a.id })
 		mayBeLost := a.isCancelled() && w.restores > 0 && len(shown) == 0
-		if !slices.Equal(shown, []listed{want}) && a.order.era == w.era && !mayBeLost {
+		if !slices.Equal(shown, []listedAgreement{want}) && a.order.era == w.era && !mayBeLost {
 			w.fail(views, "the list differs from an agreement", nil, "%s is %s, and is listed as %v", a.name, want.State, shown)
 		}
 		for number := range len(a.starts) {

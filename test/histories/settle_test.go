@@ -55,6 +55,9 @@ func (w *world) settle() {
 	if w.payWages(); len(w.payments) > before {
 		w.emptyList()
 	}
+	if w.awaitAgreements() {
+		w.emptyList()
+	}
 	if w.awaitTakeBacks() {
 		w.emptyList()
 	}
