@@ -45,6 +45,9 @@ type agreement struct {
 	name, id, counterparty string
 	order                  *order
 	openedAt, cancelledAt  time.Time
+	// body is that of the order, and phone is the number by which it names Ann.
+	body  object
+	phone string
 }
 
 // instalment is a start of an agreement. It is a money of its own, with an item such as a1.2.
@@ -137,6 +140,7 @@ func (w *world) agree(s step) {
 	}
 	variables := object{"label": a.name, "openedAt": a.openedAt.UTC().Format(time.RFC3339)}
 	body := object{"holder": w.party("ann"), "counterparty": w.party(a.counterparty), "variables": variables}
+	a.body, a.phone = body, w.phones["ann"]
 	a.order = &order{caller: green, path: "/v1/processes/" + a.process + "/instances", key: a.name, body: body, era: w.era}
 	if w.sendAgreement(a); a.id == "" {
 		return
@@ -151,6 +155,9 @@ func (w *world) sendAgreement(a *agreement) {
 	switch got := w.send(a.order); {
 	case got.status == http.StatusServiceUnavailable:
 	case got.status == http.StatusConflict && a.isCancelled() && w.restores > 0: // Only its cancellation is left.
+	case got.status == http.StatusConflict && w.restores > 0 && a.phone != w.phones["ann"]: // Bob has the number of the lost opening.
+		a.phone, a.body["holder"] = w.phones["ann"], w.party("ann")
+		w.sendAgreement(a)
 	case got.into(&opened) && a.id == "":
 		a.id = opened.Agreement
 	case !got.ok() && a.id != "":

@@ -85,7 +85,7 @@ func (a *API) openAgreement(r *rest.Request, body processRequest, key string) (i
 		Tenant: r.Tenant, Accounts: r.Viewer.Accounts, CreatedBy: r.Viewer.Caller, Process: r.PathValue("process"), Key: key,
 		Holder: body.Holder, Counterparty: body.Counterparty, Variables: body.Variables,
 	})
-	if errors.Is(err, starts.ErrAgreementEnded) {
+	if errors.Is(err, starts.ErrAgreementEnded) || errors.Is(err, starts.ErrOtherHolder) {
 		err = rest.Errorf(rest.KeyReused, "%v", err)
 	}
 	return accepted, err

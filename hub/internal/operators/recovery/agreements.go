@@ -27,6 +27,6 @@ func (r *run) recoverAgreements(ctx context.Context) error {
 			TransactionID: id, Tenant: a.Tenant, CorrelationID: a.Agreement.Key, State: string(a.State),
 			Error: a.Agreement.CreatedBy + " can open " + a.Process + " again with the same key",
 		})
-		return nil
+		return starts.KeepHolder(ctx, r.engine, a.Tenant, a.Agreement)
 	})
 }

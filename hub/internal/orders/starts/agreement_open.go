@@ -51,10 +51,14 @@ type Opening struct {
 // ErrAgreementEnded means that the key of an opening belongs to an agreement that the engine no longer has.
 var ErrAgreementEnded = errors.New("the key has opened an agreement that has ended since")
 
+// ErrOtherHolder means that the repeated opening of a lost agreement has found another account, as after an alias has moved.
+var ErrOtherHolder = errors.New("the key has opened an agreement for another account than the holder has now: name that account")
+
 const (
 	// apiOpenings is the namespace of the registers that outlast the agreements. They have no personal data.
 	apiOpenings    = "agreement.opening"
 	entryCancelled = "cancelled"
+	entryHolder    = "holder "
 )
 
 // Open opens an agreement, once for its key. A request that was accepted before gets its agreement, whoever has the holder's alias today.
@@ -178,15 +182,15 @@ func (a Agreements) admit(ctx context.Context, owner tenant.Tenant, subject jour
 	case unfit != nil:
 		problems.Add(intake.Unroutable, contract.VarHolder, "%v", unfit)
 	default:
-		return a.claim(ctx, owner.ID, agreement.ID)
+		return a.claim(ctx, owner.ID, agreement)
 	}
 	return problems.Err()
 }
 
 // claim keeps a late repeat from opening an agreement again after its retention, which would undo a cancellation. One that a restore has
-// lost has no such record, unless the recovery has found it cancelled.
-func (a Agreements) claim(ctx context.Context, tenant, id string) error {
-	entries, err := pinned(ctx, openings(a.Client, tenant, id))
+// lost has only what the recovery has recorded: its cancellation, or its holder.
+func (a Agreements) claim(ctx context.Context, tenant string, agreement *journal.Agreement) error {
+	entries, err := pinned(ctx, openings(a.Client, tenant, agreement.ID))
 	if err != nil {
 		return err
 	}
@@ -194,7 +198,23 @@ func (a Agreements) claim(ctx context.Context, tenant, id string) error {
 	if isCancelled || a.Orders.Now().Sub(entries[0].At) >= a.Retention {
 		return ErrAgreementEnded
 	}
+	isOtherHolder := func(e sdk.JournalEntry) bool {
+		return strings.HasPrefix(e.Name, entryHolder) && e.Name != holderEntry(agreement)
+	}
+	if slices.ContainsFunc(entries, isOtherHolder) {
+		return ErrOtherHolder
+	}
 	return nil
+}
+
+// holderEntry has only a hash of the account, because its register is kept for ever.
+func holderEntry(a *journal.Agreement) string {
+	return fmt.Sprintf("%s%.16x", entryHolder, intake.Hash([]byte(a.ID+"\x00"+a.Account)))
+}
+
+// KeepHolder lets an agreement that a restore has lost be opened again only for its first account. It is idempotent.
+func KeepHolder(ctx context.Context, engine register.Engine, tenant string, a *journal.Agreement) error {
+	return openings(engine, tenant, a.ID).Append(ctx, register.Pin(), sdk.Append{Name: holderEntry(a), Variables: struct{}{}, Unique: true})
 }
 
 func openings(engine register.Engine, tenant, id string) register.Register {
