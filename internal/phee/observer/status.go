@@ -173,6 +173,9 @@ func (p *Payment) Misdirected(credited string) bool {
 // such as a custom flow's fee, that has moved money in an aborted payment.
 func (p *Payment) confirmed(s contract.Status) contract.Status {
 	if s.State == contract.Committed && p.Disputed {
+		if d := p.Terms.Declared; d != nil && d.Paybill { // The account system's connector credits the amount of the confirmation.
+			return doubt(contract.VarHold, "the provider has confirmed "+p.References[OtherAmount]+", which is not the validated amount")
+		}
 		return doubt(contract.VarHold, "the payee is credited with the payment's amount, but the provider reports "+p.References[OtherAmount])
 	}
 	switch outstanding := s.State == contract.Committed && p.feeOutstanding(); {

@@ -55,10 +55,12 @@ func siteFlows(prompt string) []byte {
 		task("prompt", prompt) + wait("result", "transaction-request") + task("poll", "get-transaction-status") + task("settle", settlementJob) +
 		`<exclusiveGateway id="paid" default="paid_settle"/><sequenceFlow id="failed" sourceRef="paid" targetRef="end">
 		<conditionExpression>=transactionFailed and isNotificationsFailureEnabled = false</conditionExpression></sequenceFlow>` +
-		path("start", "prompt", "result", "paid", "settle", "end") + path("result_late", "poll", "result") +
+		`<exclusiveGateway id="sent" default="sent_result"/><sequenceFlow id="unsent" sourceRef="sent" targetRef="end">
+		<conditionExpression>=transactionFailed</conditionExpression></sequenceFlow>` +
+		path("start", "prompt", "sent", "result", "paid", "settle", "end") + path("result_late", "poll", "result") +
 		`</process><process id="inbound_fineract" isExecutable="true"><startEvent id="validated"/><endEvent id="over"/>` +
-		wait("confirm", "pendingConfirmation") + task("deposit", settlementJob) +
-		path("validated", "confirm", "deposit", "over") + path("confirm_late", "over") +
+		wait("confirm", "pendingConfirmation") + task("deposit", settlementJob) + task("forget", "delete-workflow-instancekey") +
+		path("validated", "confirm", "deposit", "over") + path("confirm_late", "forget", "over") +
 		`</process>` + message("transaction-request") + message("pendingConfirmation") + `</definitions>`)
 }
 
@@ -72,7 +74,8 @@ func startSite(t *testing.T, prompt, settings string, flags ...string) *site {
 	s := &site{overdue: overdue{t: t}}
 	const flows = `flows: {collection: "{scheme}_{ams}", gsma-transaction: "{subType}_{amsName}"}, ` +
 		`collectionKeys: {FINERACTACCOUNTID: fineract}`
-	s.run(flows+", "+settings, siteFlows(prompt), append(flags, "--connectors.disabled", "[init-transfer, get-transaction-status]")...)
+	const ownJobs = "[init-transfer, get-transaction-status, delete-workflow-instancekey]"
+	s.run(flows+", "+settings, siteFlows(prompt), append(flags, "--connectors.disabled", ownJobs)...)
 	s.gateway = gatewaypb.NewGatewayClient(s.Dial())
 	return s
 }
@@ -89,24 +92,47 @@ func text(value any) string {
 	return string(encoded)
 }
 
-// work completes a job as those connectors do, with all that it was given and some flags. It returns what it was given.
-func (s *site) work(jobType string, flags variables) (given variables) {
+func (s *site) activate(jobType string) *gatewaypb.ActivatedJob {
 	s.t.Helper()
-	request := &gatewaypb.ActivateJobsRequest{Type: jobType, Timeout: 60_000, MaxJobsToActivate: 1, RequestTimeout: 60_000}
+	request := &gatewaypb.ActivateJobsRequest{Type: jobType, Timeout: 60_000, MaxJobsToActivate: 1, RequestTimeout: 300_000}
 	stream, err := s.gateway.ActivateJobs(s.t.Context(), request)
 	s.must(nil, err)
 	got, err := stream.Recv()
 	s.must(nil, err)
-	s.must(nil, json.Unmarshal([]byte(got.Jobs[0].Variables), &given))
+	return got.Jobs[0]
+}
+
+// work completes a job as those connectors do, with all that it was given and some flags. It returns what it was given.
+func (s *site) work(jobType string, flags variables) (given variables) {
+	s.t.Helper()
+	job := s.activate(jobType)
+	s.must(nil, json.Unmarshal([]byte(job.Variables), &given))
 	returned := maps.Clone(given)
 	maps.Copy(returned, flags)
-	s.must(s.gateway.CompleteJob(s.t.Context(), &gatewaypb.CompleteJobRequest{JobKey: got.Jobs[0].Key, Variables: text(returned)}))
+	s.must(s.gateway.CompleteJob(s.t.Context(), &gatewaypb.CompleteJobRequest{JobKey: job.Key, Variables: text(returned)}))
 	return given
+}
+
+// poll serves the nth query of a prompt. The connector publishes a result before it completes the job, and returns no variables. Without
+// a result, it sets a longer timer on the task.
+func (s *site) poll(n int, result variables) {
+	s.t.Helper()
+	job := s.activate("get-transaction-status")
+	if result == nil {
+		pending := variables{"mpesaTransactionStatusRetryCount": n, "getTransactionStatusHttpCode": 500, "timer": fmt.Sprintf("PT%dS", 32<<n)}
+		set := &gatewaypb.SetVariablesRequest{ElementInstanceKey: job.ElementInstanceKey, Variables: text(pending)}
+		s.must(s.gateway.SetVariables(s.t.Context(), set))
+	} else {
+		result["mpesaTransactionStatusRetryCount"] = n
+		s.publish("transaction-request", result)
+	}
+	s.must(s.gateway.CompleteJob(s.t.Context(), &gatewaypb.CompleteJobRequest{JobKey: job.Key}))
 }
 
 func (s *site) publish(name string, v variables) {
 	s.t.Helper()
-	message := &gatewaypb.PublishMessageRequest{Name: name, CorrelationKey: s.id, TimeToLive: 300, Variables: text(v)}
+	lifetime := map[string]int64{"transaction-request": 30_000, "pendingConfirmation": 300}[name]
+	message := &gatewaypb.PublishMessageRequest{Name: name, CorrelationKey: s.id, TimeToLive: lifetime, Variables: text(v)}
 	s.must(s.gateway.PublishMessage(s.t.Context(), message))
 }
 
@@ -193,6 +219,16 @@ func TestAPaidCollectionOfASitesConnectors(t *testing.T) {
 	})
 }
 
+func TestAPollFindsTheCollectionWhoseCallbackIsLost(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		s := startSite(t, "init-transfer", keepsConnectors)
+		s.prompt()
+		s.poll(1, variables{"transactionFailed": false, "transferCreateFailed": false, "externalId": receipt})
+		s.expect(s.work(settlementJob, variables{"transferSettlementFailed": false}), variables{"externalId": receipt})
+		s.ends(contract.Committed)
+	})
+}
+
 func TestFailedCollectionsOfASitesConnectors(t *testing.T) {
 	hubtest.Run(t, "declined", func(t *testing.T) {
 		s := startSite(t, "init-transfer", keepsConnectors)
@@ -206,11 +242,20 @@ func TestFailedCollectionsOfASitesConnectors(t *testing.T) {
 	hubtest.Run(t, "without a response", func(t *testing.T) {
 		s := startSite(t, "init-transfer", keepsConnectors)
 		s.prompt()
-		s.work("get-transaction-status", nil)
-		s.publish("transaction-request", variables{"transactionFailed": true, "transferCreateFailed": true})
+		s.poll(1, nil)
+		s.poll(2, nil)
+		s.poll(3, variables{"transactionFailed": true, "transferCreateFailed": true})
 		s.ends(contract.InDoubt)
 		s.shows(requestList+"?state=UNKNOWN", s.id)
 	})
+	for code, want := range map[string]contract.State{"400.002.02": contract.Aborted, "500.003.02": contract.InDoubt} {
+		hubtest.Run(t, "the prompt gets "+code, func(t *testing.T) {
+			s := startSite(t, "init-transfer", keepsConnectors)
+			s.begin("/channel/collection", "collection", collectionOf, "transactionId")
+			s.work("init-transfer", variables{"transactionFailed": true, "transferCreateFailed": true, "errorCode": code})
+			s.ends(want)
+		})
+	}
 	hubtest.Run(t, "paid and not credited", func(t *testing.T) {
 		s := startSite(t, "init-transfer", keepsConnectors)
 		s.prompt()
@@ -244,11 +289,13 @@ const (
 	hashedPhone = "9a1f0c5e7b2d4a6c8e0f1b3d5a7c9e2f4b6d8a0c1e3f5b7d9a2c4e6f8b0d1a3c"
 	validation  = `{"customData":[{"key":"transactionId","value":"` + receipt + `"},{"key":"amount","value":"11.00"}],` +
 		`"primaryIdentifier":{"key":"FINERACTACCOUNTID","value":"` + loan + `"}}`
-	// paybillStart has the phone where the account belongs, as the connector sends it.
-	paybillStart = `{"type":"transfer","subType":"inbound","amount":"11.00","currency":"KES",
+	// paybillStart has the phone where the account belongs, and an amount without cents, as the connector sends it.
+	paybillStart = `{"type":"transfer","subType":"inbound","amount":"11","currency":"KES",
 		"payer":[{"partyIdType":"MSISDN","partyIdIdentifier":"` + hashedPhone + `"}],
 		"payee":[{"partyIdType":"accountId","partyIdIdentifier":"` + hashedPhone + `"}],
 		"customData":[{"key":"confirmationReceived","value":false},{"key":"tenantId","value":"greenbank"},
+		{"key":"partyLookupFailed","value":false},{"key":"ams","value":"fineract"},{"key":"currency","value":"KES"},
+		{"key":"clientCorrelationId","value":"` + receipt + `"},{"key":"paymentScheme","value":"mpesa"},
 		{"key":"initiatorFspId","value":"87654321"},{"key":"mpesaTxnId","value":"` + receipt + `"}]}`
 )
 
@@ -265,6 +312,17 @@ func (s *site) startPaybill(body string) dev.Answer {
 	view, _ := s.client.Lookup(s.t.Context(), sdk.OnceKey{Tenant: dev.PayerBank, API: "gsma.transaction", Key: created.TransactionID})
 	s.id, s.instance = created.TransactionID, view.Key
 	return a
+}
+
+func (s *site) confirm(amount string) variables {
+	s.t.Helper()
+	const request = `{"payee":{"partyIdInfo":{"partyIdType":"FINERACTACCOUNTID","partyIdentifier":"` + loan + `"}}}`
+	confirmation := variables{
+		"confirmationReceived": true, "channelRequest": request, "amount": amount, "accountId": loan, "phoneNumber": hashedPhone,
+		"transactionId": receipt, "externalId": receipt, "mpesaTransactionId": receipt, "correlationId": s.id, "transferCreateFailed": false,
+	}
+	s.publish("pendingConfirmation", confirmation)
+	return confirmation
 }
 
 func TestAPaybillOfASitesConnectors(t *testing.T) {
@@ -295,12 +353,7 @@ func TestAPaybillOfASitesConnectors(t *testing.T) {
 		}
 		s.startPaybill(paybillStart)
 		s.shows("/api/v1/transfers?page=0", `"statusDetail":"RECEIVED"`)
-		const confirmed = `{"payee":{"partyIdInfo":{"partyIdType":"FINERACTACCOUNTID","partyIdentifier":"` + loan + `"}}}`
-		confirmation := variables{
-			"confirmationReceived": true, "channelRequest": confirmed, "amount": "11.00", "accountId": loan, "transactionId": receipt,
-			"externalId": receipt,
-		}
-		s.publish("pendingConfirmation", confirmation)
+		confirmation := s.confirm("11.00")
 		given := s.work(settlementJob, variables{"transferSettlementFailed": false})
 		s.expect(given, confirmation)
 		s.expect(given, variables{"mpesaTxnId": receipt, "initiatorFspId": "87654321"})
@@ -313,8 +366,29 @@ func TestAPaybillWithoutAConfirmationIsInDoubt(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		s := startSite(t, "init-transfer", "paymentHubEE: {enabled: true, timer: 2s}")
 		s.startPaybill(paybillStart)
+		s.work("delete-workflow-instancekey", nil)
 		s.ends(contract.InDoubt)
 		s.decide("rejected")
 		s.ends(contract.Aborted)
 	})
+}
+
+func TestAConfirmedPaybillThatIsInDoubt(t *testing.T) {
+	for _, c := range []struct {
+		name, amount string
+		isUncredited bool
+		reason       string
+	}{
+		{"not credited", "11.00", true, "the step deposit"},
+		{"another amount", "12.00", false, "the provider has confirmed 12.00"},
+	} {
+		hubtest.Run(t, c.name, func(t *testing.T) {
+			s := startSite(t, "init-transfer", keepsConnectors)
+			s.startPaybill(paybillStart)
+			s.confirm(c.amount)
+			s.work(settlementJob, variables{"transferSettlementFailed": c.isUncredited})
+			s.ends(contract.InDoubt)
+			s.shows("/v1/payments/"+s.id, c.reason)
+		})
+	}
 }
