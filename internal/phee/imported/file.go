@@ -135,7 +135,7 @@ func (t *table) row(line string) (r Row, err error) {
 	}
 	r = Row{
 		TransactionID: cell("transaction_id"), RequestID: cell("request_id"), State: outcomes[strings.ToLower(cell("outcome"))],
-		Amount: contract.Amount{Value: cell("amount"), Currency: cell("currency")}, Receipt: cell("receipt"),
+		Amount: contract.Amount{Value: cell("amount"), Currency: strings.ToUpper(cell("currency"))}, Receipt: cell("receipt"),
 		Payer: contract.Party{Type: cell("payer_type"), ID: cell("payer")}, Payee: contract.Party{Type: cell("payee_type"), ID: cell("payee")},
 	}
 	if r.State == "" {

@@ -50,6 +50,13 @@ func TestTheExportsOfBothDatabasesGiveTheSameRows(t *testing.T) {
 	}
 }
 
+func TestACurrencyIsReadInEitherCase(t *testing.T) {
+	rows, rejections, err := rowsOf("transaction_id,request_id,outcome,completed_at,amount,currency\na,k,,,1.250,kwd\n")
+	if len(rows) != 1 || rows[0].Amount != (contract.Amount{Value: "1.250", Currency: "KWD"}) {
+		t.Errorf("%+v, %q, %v", rows, rejections, err)
+	}
+}
+
 func TestEachRejectedRowIsNamedAndSparesTheOthers(t *testing.T) {
 	for line, want := range map[string]string{
 		",k,,,":                "transaction_id is empty",
