@@ -110,7 +110,7 @@ func (i importedPayments) fill(ctx context.Context, list *ops.List[ops.Transfer]
 		byID.CorrelationID = f.CorrelationID
 	}
 	isFirstPage := page.After == "" && page.Before == "" && page.Offset == 0
-	if len(list.Items) > 0 || !isFirstPage || !reflect.DeepEqual(f, ops.PaymentFilter{TransferFilter: byID}) {
+	if len(list.Items) > 0 || !isFirstPage || !reflect.DeepEqual(f, ops.PaymentFilter{TransferFilter: byID, ByHolder: f.ByHolder}) {
 		return nil
 	}
 	found, err := i.find(ctx, cmp.Or(f.Tenant, f.AnyTenant), f.TransactionID, f.CorrelationID)
