@@ -145,6 +145,41 @@ func TestAChannelsOwnStartIsAPaymentLikeAnyOther(t *testing.T) {
 	})
 }
 
+func TestTheFlagsOfAChannelsOwnStartGiveItsStatus(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		const tenants = `[{id: greenbank, flows: {collection: "{scheme}_flow_{ams}-{dfspid}"}, paymentHubEE: {enabled: true},
+			jobs: [{type: site-prompt, step: collect, byMessage: true, done: [walletPaid=true], rejected: [walletDeclined=true]}]},
+			bluebank, redbank]`
+		const deposit = "transfer-settlement-fineract"
+		h, ctx := startWith(t, newProvider(t), "--hub.tenants", tenants), t.Context()
+		h.deploy("collection.bpmn", strings.Replace(siteCollection, "</process>", `<sequenceFlow id="c" sourceRef="wait" targetRef="paid"/>
+			<exclusiveGateway id="paid" default="e"/><sequenceFlow id="e" sourceRef="paid" targetRef="end"/><endEvent id="end"/>
+			<sequenceFlow id="d" sourceRef="paid" targetRef="deposit"><conditionExpression>=walletPaid = true</conditionExpression></sequenceFlow>
+			<serviceTask id="deposit"><extensionElements><z:taskDefinition type="`+deposit+`"/></extensionElements></serviceTask></process>`, 1))
+		channel := h.attach("channel", "--job-type", "site-prompt,"+deposit, "--process", siteFlow, "--message", "wallet-callback")
+		work := func(jobType, flags string) {
+			job, err := activateOne(ctx, channel, jobType)
+			h.must(err)
+			h.must(failure(channel.Gateway().CompleteJob(ctx, &pb.CompleteJobRequest{JobKey: job.Key, Variables: flags})))
+		}
+		for _, c := range []struct{ id, callback, deposited, want string }{
+			{"paid", `{"walletPaid":true}`, `{"transferSettlementFailed":false}`, "COMMITTED"},
+			{"not-credited", `{"walletPaid":true}`, `{"transferSettlementFailed":true}`, "IN_DOUBT"},
+			{"declined", `{"walletDeclined":true}`, "", "ABORTED"},
+			{"unproved", `{"walletPaid":false}`, "", "IN_DOUBT"},
+		} {
+			h.must(failure(channel.Create(ctx, siteFlow, collection(c.id, "order-"+c.id))))
+			work("site-prompt", "{}")
+			callback := &pb.PublishMessageRequest{Name: "wallet-callback", CorrelationKey: c.id, TimeToLive: 30_000, Variables: c.callback}
+			h.must(failure(channel.Gateway().PublishMessage(ctx, callback)))
+			if c.deposited != "" {
+				work(deposit, c.deposited)
+			}
+			h.awaitListed(c.id, c.want)
+		}
+	})
+}
+
 func TestOnlyAGrantStartsATenantsFlow(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		h := startSite(t)
