@@ -1,6 +1,7 @@
 package access
 
 import (
+	"database/sql"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -15,6 +16,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/payhub/payhub/connectors/sdk"
+	payhub "github.com/payhub/payhub/hub"
 	"github.com/payhub/payhub/internal/phee/imported"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 )
@@ -26,12 +28,15 @@ const (
 		"old-failed,order-2,failed,1999-12-31 10:00:00,,,,\nold-open,order-3,paid,,,,,\n"
 )
 
-// importFile runs payhub phee import as a user.
+// importFile runs payhub phee import as a user. out has the rows that it names, also if it succeeds.
 func (h *hub) importFile(user, content string, flags ...string) (out string, code int) {
 	file := filepath.Join(h.t.TempDir(), "export.csv")
 	h.must(os.WriteFile(file, []byte(content), 0o600))
 	args := append([]string{"phee", "import", file, "--tenant", "greenbank"}, flags...)
-	return h.command([]string{"PAYHUB_TOKEN=" + h.idp.Token(user)}, args...)
+	var both strings.Builder
+	environ := []string{"PAYHUB_TOKEN=" + h.idp.Token(user), "PAYHUB_ADDRESS=" + h.GRPC, "PAYHUB_HTTP_ADDRESS=" + h.HTTP}
+	code = payhub.Run(h.t.Context(), args, environ, &both, &both)
+	return both.String(), code
 }
 
 var actionToApprove = regexp.MustCompile(`payhub action approve ([0-9a-f-]+)`)
@@ -48,11 +53,11 @@ func (h *hub) approveImport(attempt string) (action string) {
 }
 
 // mustImport imports a file under maker-checker.
-func (h *hub) mustImport(content string) string {
+func (h *hub) mustImport(content string, flags ...string) string {
 	h.t.Helper()
-	attempt, _ := h.importFile("operator", content)
+	attempt, _ := h.importFile("operator", content, flags...)
 	h.approveImport(attempt)
-	out, code := h.importFile("operator", content)
+	out, code := h.importFile("operator", content, flags...)
 	if code != 0 {
 		h.t.Fatal(out)
 	}
@@ -98,7 +103,7 @@ func TestAnImportedPaymentIsFoundAndNotPaidAgain(t *testing.T) {
 			t.Errorf("payment show prints %s", out)
 		}
 		h.wantNoActionOnImported()
-		if out := h.mustImport(exportHeadings + "old-open,,failed,1999-12-31 11:00:00,,,,\n"); !strings.Contains(out, "1 replace") {
+		if out := h.mustImport(exportHeadings + "old-open,,failed,1999-12-31 11:00:00,,,,\n"); !strings.Contains(out, "1 change the state") {
 			t.Errorf("the correction prints %s", out)
 		}
 		if out, code := h.importFile("operator", export); code != 0 {
@@ -193,7 +198,9 @@ func TestAnImportNeedsItsRoleItsSettingAndTheApprovalOfEveryRow(t *testing.T) {
 		h.want(http.StatusNotFound, h.asGreenClient("GET /channel/transfer/old-0", ""))
 		h.want(http.StatusUnprocessableEntity, send(parts[1]))
 		h.want(http.StatusUnprocessableEntity, send(strings.Replace(parts[0], "order-7", "forged", 1)))
+		h.want(http.StatusUnprocessableEntity, send(strings.Replace(parts[0], `"next"`, `"correct":true,"next"`, 1)))
 		h.want(http.StatusOK, send(parts[0]))
+		h.want(http.StatusUnprocessableEntity, send(strings.Replace(parts[1], `"next"`, `"correct":true,"next"`, 1)))
 		h.want(http.StatusUnprocessableEntity, send(strings.Replace(parts[1], "order-", "forged-", 1)))
 
 		// The import was interrupted after its first part, and goes on without another approval.
@@ -201,5 +208,82 @@ func TestAnImportNeedsItsRoleItsSettingAndTheApprovalOfEveryRow(t *testing.T) {
 			t.Errorf("the second run: %d %s", code, out)
 		}
 		h.want(http.StatusConflict, h.payUnder(fmt.Sprint("order-", imported.MaxRows)))
+	})
+}
+
+func (h *hub) wantImportOutput(out string, texts ...string) {
+	h.t.Helper()
+	for _, text := range texts {
+		if !strings.Contains(out, text) {
+			h.t.Errorf("%q is missing from %s", text, out)
+		}
+	}
+}
+
+func TestAnImportChangesAKnownOutcomeOnlyAsAnApprovedCorrection(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		h := startSite(t, "--operations.fourEyes", "[refund]")
+		wantState := func(want string, keys ...string) {
+			t.Helper()
+			for _, key := range keys {
+				if got := h.asGreenClient("GET /channel/txnState/"+key, ""); got.field("transferState") != want {
+					t.Errorf("%s is not %s: %s", key, want, got.body)
+				}
+			}
+		}
+		const paid = exportHeadings + "old-failed,order-2,paid,1999-12-31 11:00:00,,,,\nold-open,order-3,paid,1999-12-31 11:00:00,,,,\n"
+		h.mustImport(export)
+		h.wantImportOutput(h.mustImport(paid), `"old-failed" stays ABORTED`, `"old-open" changes from IN_DOUBT to COMMITTED`, "--correct")
+		wantState("ABORTED", "order-2")
+
+		attempt, _ := h.importFile("operator", paid, "--correct")
+		if shown := h.run("approver", "action", "show", h.approveImport(attempt)); !regexp.MustCompile(`correct\W+true`).MatchString(shown) {
+			t.Errorf("the approver sees %s", shown)
+		}
+		out, _ := h.importFile("operator", paid, "--correct")
+		h.wantImportOutput(out, `"old-failed" changes from ABORTED to COMMITTED`, "1 change the state")
+
+		// A later export has the old cells, and contradicts itself.
+		out = h.mustImport(export + "new,order-4,paid,1999-12-31 12:00:00,,,,\nnew,order-5,failed,1999-12-31 12:00:00,,,,\n")
+		h.wantImportOutput(out, `"old-failed" stays COMMITTED`, `"old-open" stays COMMITTED`, `"new" stays COMMITTED`, "3 are not applied")
+		wantState("COMMITTED", "order-1", "order-2", "order-3", "order-4", "order-5")
+
+		// An approval that was used cannot undo a later correction.
+		h.mustImport(export, "--correct")
+		out, _ = h.importFile("operator", paid, "--correct")
+		h.wantImportOutput(out, `"old-failed" stays ABORTED`, "a later import")
+		wantState("ABORTED", "order-2")
+	})
+}
+
+func TestAnImportNamesTheRequestsThatTheHubHasPaidToo(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		h := startSite(t, "--operations.fourEyes", "[refund]")
+		transfer := h.want(http.StatusOK, h.payUnder("order-1")).field("transactionId")
+		_, err := h.dial(sdk.WithToken(h.idp.Token("channel"))).Create(t.Context(), siteFlow, collection("straggler", "order-2"))
+		h.must(err)
+		time.Sleep(5 * time.Second) // for the operations store
+
+		content := export + "by-amount,250,,,,,,\n" // The store also finds the collection by this text.
+		attempt, _ := h.importFile("operator", content)
+		h.approveImport(attempt)
+		out, code := h.importFile("operator", content)
+		h.wantImportOutput(out, `"old-paid" may be paid twice: payhub's payment `+transfer+" (COMMITTED)",
+			`"old-failed" may be paid twice: payhub's payment straggler (`, "2 imported requests", "cancel payhub's payment")
+		if code != 1 {
+			t.Errorf("with duplicates, the exit code is %d", code)
+		}
+		h.want(http.StatusOK, h.asGreenClient("GET /channel/transfer/old-paid", ""))
+
+		store, err := sql.Open("sqlite", filepath.Join(h.dir, "data", "operations.db")+"?_pragma=busy_timeout(10000)")
+		h.must(err)
+		defer store.Close()
+		_, err = store.ExecContext(t.Context(), "ALTER TABLE payment_names RENAME TO lost_names")
+		h.must(err)
+		if out, code := h.importFile("operator", content); code != 1 || !strings.Contains(out, "4 rows are imported, but the operations store") {
+			t.Errorf("with a broken store: %d %s", code, out)
+		}
+		_, err = store.ExecContext(t.Context(), "ALTER TABLE lost_names RENAME TO payment_names")
+		h.must(err)
 	})
 }

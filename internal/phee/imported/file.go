@@ -35,6 +35,8 @@ type File struct {
 	Content io.Reader
 	// Zone is that of the times that name none.
 	Zone *time.Location
+	// Correct lets its rows change a final state that an earlier row has stored.
+	Correct bool
 }
 
 // read visits each row, with the reason if it is invalid. It needs the memory of one line. An error of visit ends it.

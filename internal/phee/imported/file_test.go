@@ -109,6 +109,11 @@ func TestTheChecksumCoversEveryPart(t *testing.T) {
 	if err != nil || parts != 3 {
 		t.Errorf("%d parts, %v", parts, err)
 	}
+	correction := fileOf(text)
+	correction.Correct = true
+	if other, _ := Check(correction, nil); other.Checksum == plan.Checksum {
+		t.Error("a correction has the same checksum")
+	}
 	for _, changed := range []string{strings.Replace(text, "last", "other", 1), strings.TrimSuffix(text, "last,k,,,\n")} {
 		if other, _ := Check(fileOf(changed), nil); other.Checksum == plan.Checksum {
 			t.Error("another last row has the same checksum")

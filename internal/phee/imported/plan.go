@@ -5,6 +5,7 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -21,6 +22,8 @@ type Part struct {
 	Summary *Summary `json:"summary,omitempty"`
 	Rows    []Row    `json:"rows"`
 	Next    string   `json:"next"`
+	// Correct is that of the [File].
+	Correct bool `json:"correct,omitempty"`
 }
 
 // Summary is what an approver sees of a file. A dry run of that file prints the same.
@@ -35,6 +38,8 @@ type Summary struct {
 	WithoutRequestID int `json:"withoutRequestId"`
 	// Rejected rows are in no other count.
 	Rejected int `json:"rejected"`
+	// Correct is true if the file may change final states.
+	Correct bool `json:"correct"`
 }
 
 func (s *Summary) count(r Row) {
@@ -73,7 +78,7 @@ func link(rowsDigest, next string) string { return digest([]byte(rowsDigest + ne
 
 // Check reads a file, and passes each invalid row to reject. The row has what could be read of it.
 func Check(f File, reject func(line int, row Row, why error)) (*Plan, error) {
-	p := &Plan{}
+	p := &Plan{Summary: Summary{Correct: f.Correct}}
 	var digests []string
 	countRejection := func(line int, row Row, why error) {
 		p.Rejected++
@@ -86,8 +91,8 @@ func Check(f File, reject func(line int, row Row, why error)) (*Plan, error) {
 		digests = append(digests, digest(encode(rows)))
 		return nil
 	})
-	// The end depends on the whole file, so that two files share no part, and the later one replaces all rows of the earlier one.
-	p.links = append(slices.Clone(digests), digest([]byte("end"+strings.Join(digests, ""))))
+	// The end depends on the whole file and on Correct, so that two imports share no part, and the rows of the later one come last.
+	p.links = append(slices.Clone(digests), digest(fmt.Append(nil, "end", p.Correct, strings.Join(digests, ""))))
 	for i := len(digests) - 1; i >= 0; i-- {
 		p.links[i] = link(digests[i], p.links[i+1])
 	}
@@ -104,7 +109,7 @@ func (p *Plan) Send(f File, send func(Part) error) error {
 		if len(links) < 2 || link(digest(encode(rows)), links[1]) != links[0] {
 			return errChanged
 		}
-		part := Part{Summary: summary, Rows: rows, Next: links[1]}
+		part := Part{Summary: summary, Rows: rows, Next: links[1], Correct: p.Correct}
 		summary, links = nil, links[1:]
 		return send(part)
 	})

@@ -6,18 +6,16 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync/atomic"
-
-	"golang.org/x/sync/errgroup"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows"
+	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/platform/transient"
 )
 
 // The namespaces of an import. The engine reads an instance for each key that is bound to it, so the keys lead to a small head, which
-// names the instance that has the rows.
+// names the instance that has the rows. A part has a head for each state, so an import learns a stored state without reading rows.
 const (
 	apiRows    = "import.rows"
 	apiHead    = "import.head"
@@ -31,11 +29,9 @@ type rowVariables[T any] struct {
 }
 
 type headVariables struct {
-	Link string `json:"importedPart"`
+	Link  string         `json:"importedPart"`
+	State contract.State `json:"importedState"`
 }
-
-// concurrentBinds lets the keys of a part share the log's commits, and leaves room for the commands of payments.
-const concurrentBinds = 128
 
 // ErrRejected marks a part that cannot be imported as it is.
 var ErrRejected = errors.New("the import is rejected")
@@ -47,38 +43,47 @@ type Store struct {
 	Tenants []string
 }
 
-// Add stores a part, and may be repeated. It calls approve unless the part belongs to a file that was approved before. replaced counts
-// the rows that take the place of an earlier row with their id.
-func (s Store) Add(ctx context.Context, tenant string, part Part, approve func(Summary) error) (replaced int, err error) {
+// Add stores a part, and may be repeated. It calls approve unless the part belongs to a file that was approved before. It returns the
+// rows whose state differs from the stored one.
+func (s Store) Add(ctx context.Context, tenant string, part Part, approve func(Summary) error) ([]Change, error) {
 	if err := s.validate(ctx, tenant, part); err != nil {
-		return 0, err
+		return nil, err
 	}
 	rows := encode(part.Rows)
 	own := link(digest(rows), part.Next)
-	_, err = s.Engine.Lookup(ctx, sdk.OnceKey{Tenant: tenant, API: apiLink, Key: own})
+	approval := func(link string) sdk.OnceKey { // That of a plain import does not cover a correction.
+		return sdk.OnceKey{Tenant: tenant, API: apiLink, Key: fmt.Sprint(link, part.Correct)}
+	}
+	_, err := s.Engine.Lookup(ctx, approval(own))
 	switch {
 	case !errors.Is(err, sdk.ErrNotFound):
-	case part.Summary == nil || part.Summary.Checksum != own:
+	case part.Summary == nil || part.Summary.Checksum != own || part.Summary.Correct != part.Correct:
 		err = fmt.Errorf("%w: the part is neither the first of a file nor the next of an approved one", ErrRejected)
 	default:
 		err = approve(*part.Summary)
 	}
 	if err != nil {
-		return 0, err
+		return nil, err
 	}
 	if _, err := s.create(ctx, sdk.OnceKey{Tenant: tenant, API: apiRows, Key: own}, rowVariables[json.RawMessage]{rows}); err != nil {
-		return 0, err
+		return nil, err
 	}
-	head, err := s.create(ctx, sdk.OnceKey{Tenant: tenant, API: apiHead, Key: own}, headVariables{own})
-	if err != nil {
-		return 0, err
-	}
-	for _, approved := range []string{own, part.Next} {
-		if _, err := s.bind(ctx, sdk.OnceKey{Tenant: tenant, API: apiLink, Key: approved}, head); err != nil {
-			return 0, err
+	heads := map[contract.State]int64{}
+	for _, r := range part.Rows {
+		if heads[r.State] != 0 {
+			continue
+		}
+		key := sdk.OnceKey{Tenant: tenant, API: apiHead, Key: own + string(r.State)}
+		if heads[r.State], err = s.create(ctx, key, headVariables{own, r.State}); err != nil {
+			return nil, err
 		}
 	}
-	return s.bindRows(ctx, tenant, part.Rows, head)
+	for _, approved := range []string{own, part.Next} {
+		if _, err := s.bind(ctx, approval(approved), heads[part.Rows[0].State]); err != nil {
+			return nil, err
+		}
+	}
+	return s.bindRows(ctx, tenant, part, heads)
 }
 
 func (s Store) validate(ctx context.Context, tenant string, part Part) error {
@@ -110,47 +115,14 @@ func (s Store) create(ctx context.Context, key sdk.OnceKey, variables any) (inst
 	return instance, err
 }
 
-// bind makes a key lead to a head. replaces is true if it led to another one before.
-func (s Store) bind(ctx context.Context, key sdk.OnceKey, head int64) (replaces bool, err error) {
+// bind makes a key lead to a head. leads is false if the key was bound to that head before, and to another one since.
+func (s Store) bind(ctx context.Context, key sdk.OnceKey, head int64) (leads bool, err error) {
 	err = transient.Retry(ctx, func() error {
 		heads, err := s.Engine.BindShared(ctx, key, head)
-		replaces = slices.Index(heads, head) > 0
+		leads = slices.Index(heads, head) == len(heads)-1
 		return err
 	})
-	return replaces, err
-}
-
-func (s Store) bindRows(ctx context.Context, tenant string, rows []Row, head int64) (int, error) {
-	var replaced atomic.Int64
-	keys := make(chan sdk.OnceKey, 2*len(rows))
-	ids := map[string]bool{}
-	for _, r := range rows {
-		if r.RequestID != "" {
-			keys <- sdk.OnceKey{Tenant: tenant, API: apiRequest, Key: r.RequestID}
-		}
-		if !ids[r.TransactionID] {
-			ids[r.TransactionID] = true
-			keys <- sdk.OnceKey{Tenant: tenant, API: apiID, Key: r.TransactionID}
-		}
-	}
-	close(keys)
-	workers, ctx := errgroup.WithContext(ctx)
-	for range min(concurrentBinds, len(keys)) {
-		workers.Go(func() error {
-			for key := range keys {
-				replaces, err := s.bind(ctx, key, head)
-				if err != nil {
-					return err
-				}
-				if replaces && key.API == apiID {
-					replaced.Add(1)
-				}
-			}
-			return nil
-		})
-	}
-	err := workers.Wait()
-	return int(replaced.Load()) + len(rows) - len(ids), err
+	return leads, err
 }
 
 // ByID returns the latest row with a transaction id, or sdk.ErrNotFound.
@@ -184,7 +156,7 @@ func (s Store) find(ctx context.Context, key sdk.OnceKey, matches func(Row) bool
 		return Row{}, err
 	}
 	for _, row := range slices.Backward(part.Rows) {
-		if matches(row) {
+		if row.State == head.State && matches(row) {
 			return row, nil
 		}
 	}

@@ -1,6 +1,7 @@
 package phee
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -22,15 +23,20 @@ const importName = "phee import"
 // importer is one run of payhub phee import.
 type importer struct {
 	*kit.App
-	tenant, zone string
-	dryRun       bool
+	tenant, zone    string
+	dryRun, correct bool
 }
 
 // importResult is what payhub phee import prints.
 type importResult struct {
 	imported.Summary
-	backoffice.ImportedPart
 	DryRun bool `json:"dryRun"`
+	// Changed and Kept count the rows whose state differs from the stored one. Only the first are applied.
+	Changed int `json:"changed"`
+	Kept    int `json:"kept"`
+	// Duplicates counts the pairs of a row and a payment of payhub with one request id. For Unchecked rows, that is unknown.
+	Duplicates int `json:"duplicates"`
+	Unchecked  int `json:"unchecked"`
 }
 
 func importCommand(a *kit.App) *cobra.Command {
@@ -43,6 +49,7 @@ func importCommand(a *kit.App) *cobra.Command {
 	}
 	c.Flags().StringVar(&i.zone, "zone", "UTC", "time zone of the database, such as Africa/Nairobi")
 	c.Flags().BoolVar(&i.dryRun, "dry-run", false, "only check the file, without a hub")
+	c.Flags().BoolVar(&i.correct, "correct", false, "let the file change payments that were imported as paid or failed")
 	c.Flags().StringVar(&i.tenant, "tenant", "", "the tenant whose database was exported")
 	return c
 }
@@ -60,7 +67,7 @@ func (i *importer) run(ctx context.Context, name string) error {
 		return kit.Failed(importName, err.Error(), "")
 	}
 	defer content.Close()
-	file := imported.File{Content: content, Zone: zone}
+	file := imported.File{Content: content, Zone: zone, Correct: i.correct}
 	plan, err := imported.Check(file, func(line int, row imported.Row, why error) {
 		fmt.Fprintf(i.Err, "line %d is rejected (transaction_id %.64q): %v\n", line, row.TransactionID, why)
 	})
@@ -72,33 +79,77 @@ func (i *importer) run(ctx context.Context, name string) error {
 		if _, err := content.Seek(0, io.SeekStart); err != nil {
 			return kit.Failed(importName, name+" cannot be read twice", "save it as a file")
 		}
-		if result.Replaced, err = i.send(ctx, plan, file); err != nil {
+		if err := i.send(ctx, plan, file, &result); err != nil {
 			return err
 		}
 	}
-	if err := i.Print(result, result.print); err != nil || plan.Rejected == 0 {
-		return err
-	}
-	return kit.Failed(importName, fmt.Sprintf("%d rows are rejected, so a repeat of their requests would be paid", plan.Rejected),
-		"correct them, and import the file again")
+	return cmp.Or(i.Print(result, result.print), result.failure())
 }
 
-func (i *importer) send(ctx context.Context, plan *imported.Plan, file imported.File) (replaced int, err error) {
+func (i *importer) send(ctx context.Context, plan *imported.Plan, file imported.File, result *importResult) error {
 	bar := progress{out: i.Raw.Err, total: plan.Rows}
-	err = plan.Send(file, func(part imported.Part) error {
+	err := plan.Send(file, func(part imported.Part) error {
 		var response backoffice.ImportedPart
 		call := kit.HTTPCall{Method: http.MethodPost, Path: "/api/v1/imports/" + url.PathEscape(i.tenant), Body: part, Timeout: 2 * time.Minute}
 		if err := i.CallHTTP(ctx, importName, call, &response); err != nil {
 			return err
 		}
-		replaced += response.Replaced
+		result.add(i.Err, len(part.Rows), response)
 		bar.add(len(part.Rows))
 		return nil
 	})
 	if err != nil && bar.done > 0 {
 		fmt.Fprintf(i.Err, "\nOnly %d of %d rows are imported. Run the command again.\n", bar.done, plan.Rows)
 	}
-	return replaced, err
+	return err
+}
+
+// add counts what the hub reports of a part, and names each such row.
+func (r *importResult) add(w io.Writer, rows int, part backoffice.ImportedPart) {
+	for _, c := range part.Changes {
+		if c.Applied {
+			r.Changed++
+			fmt.Fprintf(w, "transaction_id %q changes from %s to %s\n", c.TransactionID, c.From, c.To)
+		} else {
+			r.Kept++
+			fmt.Fprintf(w, "transaction_id %q stays %s, although its row is %s\n", c.TransactionID, c.From, c.To)
+		}
+	}
+	for _, d := range part.Duplicates {
+		r.Duplicates++
+		fmt.Fprintf(w, "transaction_id %q may be paid twice: payhub's payment %s (%s) also has the request_id %q\n",
+			d.TransactionID, d.PaymentID, d.PaymentState, d.RequestID)
+	}
+	if part.Unchecked {
+		r.Unchecked += rows
+	}
+}
+
+// failure has everything that may make a request be paid twice, or is nil.
+func (r importResult) failure() error {
+	var problems, remedies []string
+	for _, f := range []struct {
+		count           int
+		problem, remedy string
+	}{
+		{r.Rejected, "rows are rejected, so a repeat of their requests would be paid", "correct the rejected rows, and import the file again"},
+		{
+			r.Duplicates, "imported requests also have a payment in payhub",
+			"check each pair with payhub payment show, cancel payhub's payment if it is open, and return the money if both are paid",
+		},
+		{
+			r.Unchecked, "rows are imported, but the operations store could not tell whether payhub has paid them too",
+			"import the file again when the operations store works",
+		},
+	} {
+		if f.count > 0 {
+			problems, remedies = append(problems, fmt.Sprint(f.count, " ", f.problem)), append(remedies, f.remedy)
+		}
+	}
+	if problems == nil {
+		return nil
+	}
+	return kit.Failed(importName, strings.Join(problems, "; "), strings.Join(remedies, "; "))
 }
 
 func (r importResult) print(w io.Writer) {
@@ -110,8 +161,13 @@ func (r importResult) print(w io.Writer) {
 	if r.WithoutRequestID > 0 {
 		fmt.Fprintf(w, "%d have no request_id, so a repeat of those cannot be recognized.\n", r.WithoutRequestID)
 	}
-	if r.Replaced > 0 {
-		fmt.Fprintf(w, "%d replace an earlier row with the same transaction_id.\n", r.Replaced)
+	if r.Changed > 0 {
+		fmt.Fprintf(w, "%d change the state of an earlier row.\n", r.Changed)
+	}
+	if r.Kept > 0 && r.Correct {
+		fmt.Fprintf(w, "%d are not applied, because a later import has replaced this one. Correct them with a new file.\n", r.Kept)
+	} else if r.Kept > 0 {
+		fmt.Fprintf(w, "%d are not applied, and keep their stored state. If such a row is right, import it alone with --correct.\n", r.Kept)
 	}
 	fmt.Fprintln(w, "Checksum:", r.Checksum)
 }

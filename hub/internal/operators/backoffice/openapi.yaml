@@ -3045,6 +3045,7 @@ paths:
                 summary: {type: object, description: "The file's checksum and counts, in the first part."}
                 rows: {type: array, minItems: 1, maxItems: 500, items: {type: object}}
                 next: {type: string, description: "The hash that covers the remaining parts."}
+                correct: {type: boolean, description: "Lets the rows change final states. It must be that of the approved summary."}
       responses:
         "200":
           description: OK
@@ -3053,7 +3054,9 @@ paths:
               schema:
                 type: object
                 properties:
-                  replaced: {type: integer, description: "The rows that take the place of an earlier row with their id."}
+                  changes: {type: array, items: {type: object}, description: "The rows whose state differs from the stored one, and whether each is applied."}
+                  duplicates: {type: array, items: {type: object}, description: "The rows whose request id one of the hub's own payments has."}
+                  unchecked: {type: boolean, description: "The operations store has failed, so the duplicates are unknown."}
         default: {$ref: "#/components/responses/Problem"}
   /api/v1/batches/{batchId}/reject:
     post:

@@ -27,12 +27,6 @@ const maxPartBody = 2 << 20
 
 var partLimits = jsonlimit.Limits{Depth: 8, Items: imported.MaxRows, Members: 32, Values: 32 * imported.MaxRows}
 
-// ImportedPart is the response of POST /api/v1/imports/{tenant}.
-type ImportedPart struct {
-	// Replaced counts the rows that take the place of an earlier row with their id.
-	Replaced int `json:"replaced"`
-}
-
 // importPart serves POST /api/v1/imports/{tenant}. A file is approved once, like a user's engine command.
 func (a *API) importPart(r *request) (any, error) {
 	var part imported.Part
@@ -40,7 +34,7 @@ func (a *API) importPart(r *request) (any, error) {
 		return nil, err
 	}
 	ctx, tenant := r.Context(), r.PathValue("tenant")
-	replaced, err := a.imports.Add(ctx, tenant, part, func(file imported.Summary) error {
+	changes, err := a.imports.Add(ctx, tenant, part, func(file imported.Summary) error {
 		if len(a.actions.FourEyes) == 0 {
 			return nil
 		}
@@ -57,7 +51,7 @@ func (a *API) importPart(r *request) (any, error) {
 		return nil, err
 	}
 	auth.NoteEffect(ctx, "%d payments of %s are imported", len(part.Rows), tenant)
-	return ImportedPart{replaced}, nil
+	return a.reportImport(ctx, tenant, part.Rows, changes), nil
 }
 
 // importedPayments finds imported payments by a whole id. They are in the engine alone, so no list of the store has them.
