@@ -16,7 +16,7 @@ var (
 	// longForm matches tests that have a latency mark, or that do more in `make torture`.
 	longForm = regexp.MustCompile(`testkit\.(Torture|Torturing|Scale|TooSlow|Within)\(`)
 	// ownPart matches packages whose long forms run in a part of their own.
-	ownPart = anyPackage(`hub/internal/execution/executor`, `test/(actions|badday|crash|histories|kafka|production|rails)`)
+	ownPart = anyPackage(`hub/internal/execution/executor`, `test/(actions|badday|crash|docs|histories|kafka|production|rails)`)
 )
 
 // binaryScenarios run against the binary in real time. A whole package cannot: some scenarios sleep for minutes, and one for a day.
@@ -106,6 +106,7 @@ func (s tortureSteps) addSuites() {
 		verboseTest+"-run='HoldsAllMembersForOneDecision|SubmitsNothingAgain|LargePayrollIsOneSubmission' ./test/rails")
 	s.add("long", "redundant histories", verboseTest+"-run='^TestRedundantHistories$' ./test/histories")
 	s.add("long", "client libraries", verboseTest+"-run='^TestClientLibraries(WithOtherDependencies|AreCheap)$' ./test/connectors")
+	s.add("long", "the commands of the guides", verboseTest+"-run='^TestCommandsOfGuidesRun$' ./test/docs")
 	s.add("long", "shops", verboseTest+"-run='^TestShopsKeepExactBooks$' ./test/connectors")
 	s.add("long", "mock-bank", verboseTest+"-run='^TestMockBankPaysAFile$' ./connectors/rail")
 	s.add("long", "a ledger without its store", verboseTest+"-run='^TestARestartedLedgerWhoseStoreIsLost' ./test/rails")

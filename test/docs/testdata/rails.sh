@@ -1,0 +1,2 @@
+terminal dev --temporary
+block 'payout-1'
