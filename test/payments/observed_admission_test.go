@@ -62,7 +62,7 @@ func TestAMistakeInAReleasedFlowMovesNoMoney(t *testing.T) {
 		{name: "compensation after the booking", amount: "10.00", nodes: []string{hold, credit, book, undoCredit, undoBook}, state: "COMMITTED"},
 	}
 	hubtest.Test(t, func(t *testing.T) {
-		h := startBound(t, "flows: {payment-transfer: own}", "")
+		h := startBound(t, "flows: {payment-transfer: own}, jobs: [{type: initiate-kyc, step: none}]", "")
 		paid := 0
 		for _, c := range cases {
 			h.deployModels(process("own", c.more, c.nodes...))
@@ -82,7 +82,7 @@ func TestAMistakeInAReleasedFlowMovesNoMoney(t *testing.T) {
 			}
 		}
 
-		// A task is not taken for a money task because of its name.
+		// A task that is declared harmless is not taken for a money task because of its name.
 		kyc := `<serviceTask id="kyc"><extensionElements><z:taskDefinition type="initiate-kyc"/></extensionElements></serviceTask>`
 		h.deployModels(process("own", onRejection, kyc, hold, credit, book))
 		id := h.Begin("screened", dev.TransferBody("10.00", "USD"))

@@ -62,7 +62,7 @@ func TestADecisionAgainstTheStatementHasAWarning(t *testing.T) {
 		const warning = "statement shows money for this payment"
 		h.adapter.respond(lost, lost)
 		id := h.payOut("10")
-		h.await(id, "IN_DOUBT")
+		h.Await(id, inDoubt("greenbank"))
 		time.Sleep(2 * time.Second) // The operations store catches up.
 		if preview := h.run("payment", "decide", id, "failed", "--dry-run"); strings.Contains(preview, warning) {
 			h.t.Errorf("without a statement, the preview is %s", preview)
