@@ -165,18 +165,23 @@ type invalidFile struct {
 	Violations []string `json:"violations"`
 	// Sheet is there if a layout may correct the errors.
 	Sheet *payroll.Sheet `json:"sheet,omitempty"`
+	Cells []payroll.Cell `json:"cells,omitempty"`
 }
 
 // drafted is the response to an upload or a retry.
 func (r *request) drafted(id string, warnings []string, err error) (any, error) {
 	var invalid batch.InvalidError
 	var columns *payroll.ColumnsError
+	var cells []payroll.Cell
+	if located, ok := errors.AsType[*payroll.CellsError](err); ok {
+		cells = located.Cells
+	}
 	switch {
 	case errors.As(err, &columns):
 		const cure = "use the template's columns, or give a layout, as payhub batch upload --column does; nothing was stored"
-		return invalidFile{refuse(http.StatusBadRequest, cure, "%v", err), columns.InvalidError, &columns.Sheet}, nil
+		return invalidFile{refuse(http.StatusBadRequest, cure, "%v", err), columns.InvalidError, &columns.Sheet, cells}, nil
 	case errors.As(err, &invalid):
-		return invalidFile{refuse(http.StatusBadRequest, "correct the rows; nothing was stored", "%v", invalid), invalid, nil}, nil
+		return invalidFile{refuse(http.StatusBadRequest, "correct the rows; nothing was stored", "%v", invalid), invalid, nil, cells}, nil
 	case errors.Is(err, sdk.ErrKeyReused):
 		return nil, refuse(http.StatusConflict, "use a new one", "%s was already used for other rows", headerCorrelation)
 	case errors.Is(err, batch.ErrNotRetryable):

@@ -3224,6 +3224,10 @@ components:
         cure: {type: string}
         fact: {$ref: "#/components/schemas/Fact"}
         violations: {type: array, items: {type: string}, description: "of an invalid batch file"}
+        cells:
+          type: array
+          description: "the cells that the violations of a sheet are about"
+          items: {type: object, required: [line, column], properties: {line: {type: integer}, column: {type: string}, missing: {type: boolean}}}
         sheet: {$ref: "#/components/schemas/BatchSheet"}
     Why:
       type: object
@@ -3901,7 +3905,7 @@ components:
         refunds:
           type: array
           description: "oldest first, in the payment's currency"
-          items: {type: object, required: [transactionId, amount, state, startedAt], properties: {transactionId: {type: string}, amount: {type: string}, state: {$ref: "#/components/schemas/PaymentState"}, reason: {type: string}, startedAt: {type: integer}, summary: {$ref: "#/components/schemas/TransferSummary"}}}
+          items: {type: object, required: [transactionId, amount, state, startedAt], properties: {transactionId: {type: string}, amount: {type: string}, state: {$ref: "#/components/schemas/PaymentState"}, reason: {type: string}, startedAt: {type: integer}, summary: {$ref: "#/components/schemas/TransferSummary"}, returnedFees: {type: array, description: "the payment's fees that the refund gives back; amount does not have them", items: {type: object, required: [bearer, amount, currency], properties: {bearer: {type: string, enum: [PAYER, PAYEE]}, amount: {type: string}, currency: {type: string}}}}}}
         refunded: {type: string, description: "sum of the COMMITTED refunds; absent if zero"}
         refundable: {type: string, description: "the most that a new refund may return; absent if no refund is possible"}
         partialRefunds: {type: boolean, description: "true for every payment, and false for a request"}

@@ -45,6 +45,13 @@ type recordedRefund struct {
 	StartedAt     int64          `json:"startedAt"`
 
 	Summary *ops.TransferSummary `json:"summary"`
+	// ReturnedFees are the payment's fees that the refund gives back. Amount does not have them.
+	ReturnedFees []returnedFee `json:"returnedFees,omitempty"`
+}
+
+type returnedFee struct {
+	Bearer payment.Bearer `json:"bearer"`
+	contract.Amount
 }
 
 // recordedCallback is one instance of callback-delivery. A status change after the payment's end starts another one.
@@ -148,6 +155,7 @@ func refundsOf(ctx context.Context, store *ops.Store, t ops.Transfer) ([]recorde
 			transfer, err := store.Transfer(ctx, request.Details.TransferID)
 			if err == nil {
 				refund.State, refund.Reason, refund.Summary = contract.State(transfer.State), transfer.Reason, transfer.Details.Summary
+				refund.ReturnedFees = returnedFees(t.Payment, transfer.Payment)
 			} else if !errors.Is(err, ops.ErrNotFound) {
 				return nil, err
 			}
@@ -155,6 +163,19 @@ func refundsOf(ctx context.Context, store *ops.Store, t ops.Transfer) ([]recorde
 		refunds = append(refunds, refund)
 	}
 	return refunds, nil
+}
+
+// returnedFees lists the fees of a payment that a refund reverses. A payment without legs is nil.
+func returnedFees(original, refund *payment.Payment) (fees []returnedFee) {
+	if original == nil || refund == nil || refund.Terms.Refund == nil {
+		return nil
+	}
+	for _, l := range original.Legs {
+		if minor := refund.Terms.Refund.Parts[l.ID]; l.Bearer != "" && minor > 0 {
+			fees = append(fees, returnedFee{l.Bearer, payment.Wire(money.Amount{Minor: minor, Currency: l.Amount.Currency})})
+		}
+	}
+	return fees
 }
 
 // addBalance sets Refunded and Refundable.

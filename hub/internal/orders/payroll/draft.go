@@ -57,9 +57,9 @@ func (s *Service) DraftUpload(ctx context.Context, upload Upload) (id string, wa
 	rows.skipZero, rows.resolution = upload.SkipZeroRows, resolved
 	if err := s.validate(order, file, rows); err != nil {
 		if file.format == formatSheet && rows.errorCount > 0 && !rows.columnsKnown {
-			return "", nil, s.describeSheet(ctx, owner.ID, file.content, forOperator(err))
+			return "", nil, withCells(s.describeSheet(ctx, owner.ID, file.content, forOperator(err)), err)
 		}
-		return "", nil, forOperator(err)
+		return "", nil, withCells(forOperator(err), err)
 	}
 	accepted, err := s.store(ctx, order, rows)
 	if err == nil && file.own != nil {

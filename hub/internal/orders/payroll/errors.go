@@ -56,6 +56,38 @@ func (e *RepeatCheckError) Error() string { return e.Cause.Error() }
 // Unwrap returns the cause.
 func (e *RepeatCheckError) Unwrap() error { return e.Cause }
 
+// Cell is the place of a validation error in a sheet, for a client that words the error in another language.
+type Cell struct {
+	Line    int    `json:"line"`
+	Column  string `json:"column"`
+	Missing bool   `json:"missing,omitempty"`
+}
+
+// CellsError adds their cells to the errors of a draft.
+type CellsError struct {
+	error
+	Cells []Cell
+}
+
+// Unwrap returns the errors as sentences.
+func (e *CellsError) Unwrap() error { return e.error }
+
+// withCells adds the cells that a validation error names to the error that reports it.
+func withCells(reported, validation error) error {
+	invalid, listsRows := errors.AsType[*RowsError](validation)
+	if !listsRows {
+		return reported
+	}
+	located := &CellsError{error: reported}
+	for _, v := range invalid.Violations {
+		cell := Cell{Column: v.Field, Missing: v.Fault == intake.Missing}
+		if _, err := fmt.Sscanf(v.Row, lineFormat, &cell.Line); err == nil && cell.Column != "" {
+			located.Cells = append(located.Cells, cell)
+		}
+	}
+	return located
+}
+
 // forOperator turns a validation error into the sentences that an operator reads.
 func forOperator(err error) (all batch.InvalidError) {
 	invalid, listsRows := errors.AsType[*RowsError](err)

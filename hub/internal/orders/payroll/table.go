@@ -184,7 +184,7 @@ func (t *table) checkNeeded() {
 
 // Row checks one row: a payment, a total, a signature, or the header again.
 func (t *table) Row(row sheet.Row) bool {
-	where := fmt.Sprintf("line %d", row.Line)
+	where := fmt.Sprintf(lineFormat, row.Line)
 	if t.isExtra(where, row) {
 		return !t.rows.full()
 	}

@@ -9,6 +9,9 @@ import (
 	"github.com/payhub/payhub/hub/internal/orders/intake"
 )
 
+// lineFormat is the position of a row of a sheet.
+const lineFormat = "line %d"
+
 // Violation is one validation error of a file.
 type Violation struct {
 	Fault intake.Fault

@@ -2687,6 +2687,12 @@ export interface components {
             fact?: components["schemas"]["Fact"];
             /** @description of an invalid batch file */
             violations?: string[];
+            /** @description the cells that the violations of a sheet are about */
+            cells?: {
+                line: number;
+                column: string;
+                missing?: boolean;
+            }[];
             sheet?: components["schemas"]["BatchSheet"];
         };
         Why: {
@@ -3457,6 +3463,13 @@ export interface components {
                 reason?: string;
                 startedAt: number;
                 summary?: components["schemas"]["TransferSummary"];
+                /** @description the payment's fees that the refund gives back; amount does not have them */
+                returnedFees?: {
+                    /** @enum {string} */
+                    bearer: "PAYER" | "PAYEE";
+                    amount: string;
+                    currency: string;
+                }[];
             }[];
             /** @description sum of the COMMITTED refunds; absent if zero */
             refunded?: string;
