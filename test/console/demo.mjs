@@ -113,7 +113,7 @@ export function demo() {
     await resendDelivery(page);
     await finish(page, 'Approve the payroll', async () => {
       await page.getByRole('row', { name: 'Sipho' }).getByText('No account has this number').waitFor();
-      await page.getByText(/Acacia Tea Estate is debited 2,076\.75 USD, of which 2\.50 USD is fees/).waitFor();
+      await page.getByText(/Acacia Tea Estate is debited at most 2,076\.75 USD, of which 2\.50 USD is fees/).waitFor();
       await act(page, 'Approve', 'the wrong number will fail');
       await page.getByText('1,688.75 of 2,074.25 USD').waitFor();
     });

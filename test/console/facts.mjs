@@ -71,7 +71,7 @@ function previews() {
     await fits(page, 'refund-en');
     await confirm(page, 'one was broken');
     await page.keyboard.press('Escape');
-    await page.getByText(/fees-shop has 59\.75 USD after 0\.25 USD of fees/).waitFor();
+    await page.getByText(/fees-shop has 59\.75 USD of this payment after 0\.25 USD of fees/).waitFor();
     assert.deepEqual([await balanceOf('fees-shop'), await balanceOf('fees-buyer')], ['59.75', '439.75']);
 
     await button(page, 'Refund').click();
@@ -81,8 +81,12 @@ function previews() {
     await dialog.getByText('--return-fees').waitFor();
     await confirm(page, 'our mistake');
     assert.deepEqual([await balanceOf('fees-shop'), await balanceOf('fees-buyer')], ['49.75', '450.00']);
+    await page.getByText('The payer also got its fee of 0.25 USD back.').waitFor();
+    await page.getByText('Fee of 0.25 USD, which a refund has returned').waitFor();
+    assert.equal(await page.getByText('+ 0.25 USD of fees returned').count(), 1);
     await dialog.getByRole('link', { name: 'View refund' }).click();
     await page.getByRole('heading', { name: '10.00 USD from Corner Grocer to Amina Diallo' }).waitFor();
+    await page.getByRole('cell', { name: 'Fee given back' }).first().waitFor();
     await done();
   });
 
@@ -124,7 +128,7 @@ function previews() {
     const french = await show('/actions/' + action.id, { name: 'grace', route: inFrench });
     await french.page.getByLabel('Payer la ligne 3').uncheck();
     await button(french.page, 'Approuver').click();
-    await french.page.getByRole('dialog').getByText(/Acacia Tea Estate est débité de 130,75 USD, dont 0,75 USD de frais/).waitFor();
+    await french.page.getByRole('dialog').getByText(/Acacia Tea Estate est débité d’au plus 130,75 USD, dont 0,75 USD de frais/).waitFor();
     await fits(french.page, 'payroll-approval-fr');
     await french.done();
 
@@ -133,7 +137,7 @@ function previews() {
     await page.getByLabel('Pay row 3').uncheck();
     await button(page, 'Approve').click();
     const dialog = page.getByRole('dialog');
-    await dialog.getByText('Acacia Tea Estate is debited 130.75 USD, of which 0.75 USD is fees. Rows: 2.').waitFor();
+    await dialog.getByText('Acacia Tea Estate is debited at most 130.75 USD, of which 0.75 USD is fees. Rows: 2.').waitFor();
     await dialog.getByRole('row', { name: 'In all 130.75 USD' }).waitFor();
     await dialog.getByText('Rows whose account is held under another name: 1').waitFor();
     await dialog.getByText('Rows that are left out: 1, for 30.00 USD.').waitFor();
@@ -143,6 +147,11 @@ function previews() {
     assert.deepEqual([await balanceOf('estate'), await balanceOf('eve')], ['69.25', '0.00']);
     await hub.eventually('the result has the row', async () =>
       /^3,.*SKIPPED,,an operator has left it out/m.test(await (await hub.send(`/api/v1/batches/${batchId}/result.csv`)).text()));
+
+    await visit(page, '/batches/' + batchId);
+    await page.getByRole('link', { name: 'Row 3', exact: true }).click();
+    await page.getByRole('heading', { name: 'wages.csv', level: 2 }).waitFor();
+    assert.doesNotMatch(await page.locator('main').innerText(), /is debited|Before you pay/);
 
     const again = await hub.call('POST', '/api/v1/batches', { tenantId: 'greenbank', fileName: 'again.csv', content: btoa(text) }, { 'X-CorrelationID': randomUUID() });
     const duplicates = (await get(`/batches/${again.batchId}/preview`)).rows.filter(r => r.duplicate).map(r => r.row);

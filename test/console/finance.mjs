@@ -100,6 +100,10 @@ export function finance() {
     await reconcile('greenbank', date);
     await grace.page.getByRole('table', { name: 'Changes since the signature' }).getByRole('row').filter({ hasText: 'Rail simrail' }).getByText('-3.00 USD').waitFor();
     await fits(grace.page, 'day-close');
+    await amina.page.getByRole('link', { name: 'Prepared by amina, signed by grace' }).click();
+    await amina.page.getByText(/^Open breaks: \d+\.$/).waitFor();
+    await amina.page.getByRole('table', { name: 'Positions in USD' }).getByRole('row', { name: 'Fees and charges' }).getByText('-0.50').waitFor();
+    await fits(amina.page, 'day-signature');
     await visit(grace.page, `/reconciliations/${run.id}`);
     await grace.page.getByText('Totals').first().waitFor();
     await fits(grace.page, 'statement');

@@ -4,6 +4,7 @@ import { readFile } from 'node:fs/promises';
 import { test } from 'node:test';
 import { act } from './acts.mjs';
 import { fits, open, visit } from './browser.mjs';
+import { inFrench } from './facts.mjs';
 import { approve, call, payhub } from './hub.mjs';
 
 const wages = (second = '27719999999', amount = '3.12') => `w1,msisdn,27710101999,msisdn,27713803912,Thandi Mokoena,bluebank,,3.11,USD,July
@@ -135,6 +136,12 @@ export function payroll() {
     await upload(ada, template + wages(undefined, 'three'));
     await ada.getByRole('alert').getByText('line 3, amount').waitFor();
     await fits(ada, 'upload');
+    const french = await open('/batches', { name: 'ada', allow: /400/, route: inFrench });
+    await french.page.getByRole('form').getByRole('combobox').selectOption('greenbank');
+    await french.page.getByLabel('Fichier', { exact: true }).setInputFiles({ name: 'paie.csv', mimeType: 'text/csv', buffer: Buffer.from(template + wages(undefined, 'three')) });
+    await french.page.getByRole('button', { name: 'Téléverser' }).click();
+    await french.page.getByRole('alert').getByText('Ligne 3, colonne « amount » : la valeur n’est pas valable.').waitFor();
+    await french.done();
     await upload(ada, template + wages());
     await ada.getByRole('row', { name: 'Sipho' }).getByText('No account has this number').waitFor();
     await ada.getByRole('row', { name: /Thandi Mokoena.*Ben Blue.*The holder has another name/ }).waitFor();
@@ -151,7 +158,7 @@ export function payroll() {
     await waiting.waitFor();
     await fits(grace, 'batches');
     await waiting.click();
-    await grace.getByText('is debited 9.36 USD. Rows: 3.').waitFor();
+    await grace.getByText('is debited at most 9.36 USD. Rows: 3.').waitFor();
     await fits(grace, 'preview');
     await act(grace, 'Approve', 'checked');
 
@@ -162,7 +169,7 @@ export function payroll() {
     await act(ada, 'Pay', 'a mistyped number', 'Pending approval');
     await visit(grace, '/actions?state=WAITING');
     await grace.getByRole('row', { name: 'a mistyped number' }).getByRole('link').click();
-    await grace.getByText('is debited 3.12 USD. Rows: 1.').waitFor();
+    await grace.getByText('is debited at most 3.12 USD. Rows: 1.').waitFor();
     await grace.getByRole('row', { name: /Sipho Dlamini 27713803912/ }).waitFor();
     await grace.getByText('Changed: the file had 27719999999').waitFor();
     await fits(grace, 'batch-approval');

@@ -88,6 +88,11 @@ function keys(hubOf) {
     await fits(page, 'key-dialog');
     await page.getByRole('link', { name: 'View action' }).click();
     await page.getByText('a key for kiosk').waitFor();
+    await page.getByText(/^kiosk can pay from and read every account of greenbank with the key phk_\w{8}, until \d{4}-/).waitFor();
+    const french = await open(page.url().slice(page.url().indexOf('/actions/')), { origin: hub.origin, name: 'grace', route: inFrench });
+    await button(french.page, 'Approuver').click();
+    await french.page.getByRole('dialog').getByText(/^kiosk peut débiter et consulter tous les comptes de greenbank .* jusqu’au \d{4}-/).waitFor();
+    await french.done();
     await page.goBack();
     const banner = page.getByRole('status').filter({ hasText: key });
     await banner.getByText('New key of kiosk at greenbank. It is valid only if an approver agrees.').waitFor();
@@ -102,6 +107,7 @@ function keys(hubOf) {
     await page.getByLabel('Tenant').selectOption('greenbank');
     await banner.waitFor();
     await button(page, 'Revoke').click();
+    await page.getByRole('dialog').getByText('its webhooks are disabled').waitFor();
     await confirm(page, 'it has leaked');
     await page.keyboard.press('Escape');
     await page.getByRole('cell', { name: 'Revoked' }).waitFor();
@@ -148,7 +154,8 @@ function keys(hubOf) {
     await page.getByRole('heading', { name: 'till', exact: true }).waitFor();
     const region = name => page.getByRole('region', { name, exact: true }), left = region('What continues without the key');
     for (const amount of ['8.42', '8.43', '8.44']) await region('Payments').getByRole('link', { name: amount }).waitFor();
-    await page.getByRole('link', { name: '1.45' }).first().waitFor();
+    await region('Payments').getByRole('link', { name: '1.45' }).waitFor();
+    await region('Requests to pay and refunds').getByText('None', { exact: true }).waitFor();
     await region('Rejected requests').getByText('colour').waitFor();
     await left.getByText('8.43 USD, scheduled').waitFor();
     await left.getByText('Webhook', { exact: true }).waitFor();

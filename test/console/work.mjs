@@ -238,6 +238,7 @@ function correcting() {
     await (await find(grace, 'approvals', 'Correction')).getByRole('link').click();
     await grace.getByRole('row', { name: 'Wendy Wrong wrong-1 · greenbank Rita Right right-1 · greenbank 5.00 USD' }).waitFor();
     assert.equal(await grace.getByText('typedEffect').count(), 0);
+    await grace.getByText('The balances are those at the time of the request.').waitFor();
     await fits(grace, 'correction');
     await press(grace, grace, 'Approve');
     await money.getByText('right-1 has 5.00 USD').waitFor();

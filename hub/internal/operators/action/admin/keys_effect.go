@@ -43,6 +43,7 @@ func (k *Kinds) keyEffect(ctx context.Context, a contract.OperatorAction) (actio
 	}
 	if k.hasFileKey(change) {
 		effect.Sentence += "; a key in the file has this name too, and the two share their payments and webhooks"
+		effect.Note(contract.Fact{Code: "file-key-shares"})
 	}
 	return effect, nil
 }
@@ -57,6 +58,7 @@ func (k *Kinds) revocationEffect(change apikeys.Change, related []apikeys.Key) a
 		change.Client, strings.Join(change.Ends, ", "))
 	if k.hasFileKey(change) {
 		effect.Sentence += "; its key in the file stays valid"
+		effect.Note(contract.Fact{Code: "file-key-stays"})
 	}
 	return effect
 }

@@ -116,6 +116,9 @@ export function quoted(text: string): string {
 /** The name of a flow or of one of its elements. Those of the built-in flows are translated. */
 export const stepName = (name: string): string => named('step', name);
 
+/** The id of a leg in words. A refund numbers the further legs of its payment that it reverses. */
+export const legName = (id: string): string => (/^return\d+$/.test(id) ? t('legs.reversed') : named('legs.role', id));
+
 /** The id of a flow or an element as words, where its model gives no name. */
 export function words(id: string): string {
   return named('step', id, stepName(id.replace(/[_-]+/g, ' ').replace(/^./, first => first.toUpperCase())));

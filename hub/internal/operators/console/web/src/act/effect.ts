@@ -8,6 +8,7 @@ export const titleOf = ({ action }: Action) => named('action.kind', action.targe
 const presented = new Set([
   'id', 'kind', 'by', 'subject', 'reason', 'at', 'targets', 'approval', 'until', 'tenantId', 'variables', 'operation', 'decision', 'pending',
   'reference', 'amount', 'settle', 'targetProcessDefinitionKey', 'elements', 'effect', 'typedEffect', 'returnFees', 'leaveOut',
+  'dayClose',
 ]);
 
 // The same for the fields of an effect.
@@ -25,13 +26,15 @@ const presentedOfTarget = new Set([
 const textOf = (value: unknown): string =>
   value !== null && typeof value === 'object' ? Object.values(value).map(textOf).join(' ') : String(value);
 
-/** The other fields of an action, as pairs of a path and a value. An item of a list is one value. */
+/** A value as pairs of a path and a text. An item of a list is one text. */
+export function flat(path: string, value: unknown): [string, string][] {
+  if (Array.isArray(value)) return value.map(item => [path, textOf(item)]);
+  if (value === null || typeof value !== 'object') return [[path, String(value)]];
+  return Object.entries(value).flatMap(([name, member]) => flat(`${path}.${name}`, member));
+}
+
+/** The other fields of an action. */
 export function otherDetails({ action }: Action): [string, string][] {
-  const flat = (path: string, value: unknown): [string, string][] => {
-    if (Array.isArray(value)) return value.map(item => [path, textOf(item)]);
-    if (value === null || typeof value !== 'object') return [[path, String(value)]];
-    return Object.entries(value).flatMap(([name, member]) => flat(`${path}.${name}`, member));
-  };
   const others = (object: object, known: Set<string>, prefix: string) =>
     Object.entries(object).filter(([name]) => !known.has(name)).flatMap(([name, value]) => flat(prefix + name, value));
   const ofTargets = action.targets.flatMap((target, i) => others(target, presentedOfTarget, `targets.${i + 1}.`));

@@ -1,11 +1,12 @@
 // Words a preview or a stored action from its typed fields. In English, a kind without a text keeps payhub's own sentence.
-import type { Fact, Schemas, Target } from '../api/types';
+import type { Action, Fact, Schemas, Target } from '../api/types';
 import { nextStepOf, sentenceOf } from '../facts';
 import { money, sumOf } from '../format';
 import { firstComplete, language, named, t } from '../texts/index.svelte';
+import { requestedOf } from './requested';
 
 /** What a preview and a stored action have in common. */
-export interface Planned {
+export interface Planned extends Partial<Pick<Action['action'], 'at' | 'dayClose' | 'assignee' | 'reference' | 'newAccount'>> {
   kind: string;
   targets?: Target[];
   effect?: string;
@@ -13,6 +14,7 @@ export interface Planned {
   decision?: string;
   operation?: string;
   settle?: string;
+  variables?: unknown;
 }
 
 interface Side { name: string; detail: string }
@@ -106,23 +108,28 @@ export function explain(p: Planned): Explanation {
     total: fees.length ? sumOf([...movements, ...fees].map(m => m.amount)) : '',
     blocks: !!failure || warnings.some(w => w.code === 'account-rejects'),
   };
-  if (language() === 'en' && (!text('does') || needsServersSentence(p))) {
+  const requested = requestedOf(p), does = requested.outcome ?? text('does');
+  if (language() === 'en' && (!does || needsServersSentence(p))) {
     const [first, ...lines] = (p.effect ?? '').split('\n');
     const [outcome, ...clauses] = first.split('; ').map(sentence);
     const typed = warnings.filter(w => w.transactionId || !clauses.length).map(riskOf);
+    if (p.at && notes.some(note => note.accountBalance)) lines.push(t('effect.balances.requested'));
     return { ...common, outcome, notes: lines, risks: [...clauses.map(clause => ({ text: clause })), ...typed], technical: [attempts.join(', ')] };
   }
   const isRisk = (note: Fact) => note.code === 'payer-short' || note.code === 'funds-unchecked';
-  const risks = [text('risk'), ...notes.filter(isRisk).map(sentenceOf)].filter(Boolean).map(risk => ({ text: risk }));
+  // Only a stored action has a time. Its balances are as old as that.
+  const worded = (note: Fact) => p.at && sentenceOf({ ...note, code: `${note.code}.requested` }) || sentenceOf(note);
+  const risks = [text('risk'), ...requested.risks ?? [], ...notes.filter(isRisk).map(worded)].filter(Boolean).map(risk => ({ text: risk }));
   return {
-    ...common, outcome: failure && sentenceOf(failure) || text('does') || named('action.kind', p.kind) + '.',
-    notes: [failure ? nextStepOf(failure) : '', ...notesOf(p), ...notes.filter(note => !isRisk(note)).map(sentenceOf)].filter(Boolean),
+    ...common, outcome: failure && sentenceOf(failure) || does || named('action.kind', p.kind) + '.',
+    notes: [failure ? nextStepOf(failure) : '', ...requested.notes, ...notesOf(p), ...notes.filter(note => !isRisk(note)).map(worded)]
+      .filter(Boolean),
     risks: [...risks, ...warnings.map(riskOf)], technical: [p.effect, attempts.join(', ')],
   };
 }
 
-/** An action that has ended is shown without what its accounts had at the request. */
-export function withoutBalances(p: Planned): Planned {
-  const notes = p.typedEffect?.notes?.filter(note => !note.accountBalance);
+/** An action that has ended is shown without what its accounts had at the request, and what they were expected to pay. */
+export function withoutForecasts(p: Planned): Planned {
+  const notes = p.typedEffect?.notes?.filter(note => !note.accountBalance && note.code !== 'payer-debited');
   return { ...p, typedEffect: { ...p.typedEffect, notes, failure: undefined } };
 }

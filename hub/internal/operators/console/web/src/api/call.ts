@@ -53,7 +53,7 @@ async function refusal(response: Response, status: number): Promise<Problem> {
   const body = await response.json().catch(() => ({}));
   const what = body.error ?? body.detail ?? body.errorDescription ?? t('problem.status', { status: response.status });
   const problem = new Problem(kind, String(what), String(body.cure ?? ''), status, body.violations);
-  return Object.assign(problem, { sheet: body.sheet, fact: body.fact ?? { code: classOf(status) } });
+  return Object.assign(problem, { sheet: body.sheet, cells: body.cells, fact: body.fact ?? { code: classOf(status) } });
 }
 
 /** Asks a question. */

@@ -9,6 +9,8 @@ export type DayItem = Schemas['DayItem'];
 export type Rule = Schemas['BookingRule'];
 export type Account = Schemas['LedgerAccount'];
 export type Resolution = BreakCase['actions'][number];
+/** What the signature of a day fixes. */
+export type DayFigures = Omit<DayClose, 'state' | 'changes' | 'journal'>;
 export type Position = DayClose['positions'][number];
 export type Tenant = Result<'listTenants'>['items'][number];
 
@@ -26,7 +28,7 @@ export const dayPath = (tenant: string, date: string) => `${v1}day-closes/${id(t
 export const days = (tenant: string, q: Query, s: AbortSignal) => get<Result<'listDayCloses'>>(v1 + 'day-closes/' + id(tenant), q, s);
 export const day = (tenant: string, date: string, s: AbortSignal) => get<Result<'showDayClose'>>(dayPath(tenant, date), {}, s);
 
-export const dayItems = (d: DayClose, q: Query, s: AbortSignal) => get<Result<'listDayItems'>>(dayPath(d.tenantId, d.date) + '/items', q, s);
+export const dayItems = (d: DayFigures, q: Query, s: AbortSignal) => get<Result<'listDayItems'>>(dayPath(d.tenantId, d.date) + '/items', q, s);
 
 export const rulesPath = (tenant: string) => `${v1}booking-rules/${id(tenant)}`;
 export const rules = async (tenant: string, s: AbortSignal) => (await get<Result<'listBookingRules'>>(rulesPath(tenant), {}, s)).items;

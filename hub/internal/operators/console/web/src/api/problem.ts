@@ -1,5 +1,5 @@
 import type { Sheet } from './batches';
-import type { Fact } from './types';
+import type { Fact, Schemas } from './types';
 
 /** What kind of answer, or silence, it was. */
 export type ProblemKind = 'lost' | 'session' | 'denied' | 'missing' | 'refused' | 'failed';
@@ -8,6 +8,7 @@ export type ProblemKind = 'lost' | 'session' | 'denied' | 'missing' | 'refused' 
 export class Problem extends Error {
   /** The columns of a batch's file, if a layout may correct the violations. */
   sheet?: Sheet;
+  cells?: Schemas['Problem']['cells'];
   /** It is set if the message is the server's or the browser's English, and not the console's own text. */
   fact?: Fact;
 

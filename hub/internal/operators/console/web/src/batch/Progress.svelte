@@ -13,7 +13,7 @@
   import Id from '../parts/Id.svelte';
   import More from '../parts/More.svelte';
   import TransferRows from '../parts/TransferRows.svelte';
-  import { route } from '../route.svelte';
+  import { part, route, to } from '../route.svelte';
   import { t } from '../texts/index.svelte';
   import Facts from './Facts.svelte';
   import FailedRows from './FailedRows.svelte';
@@ -25,6 +25,9 @@
   const after = $derived(route.query.get('after') ?? '');
   const doubts = load(s => payhub.transfers({ batchId, state: 'IN_DOUBT', limit: 100 }, s), c => !!c.transfers);
   const all = load(s => payhub.transfers({ batchId, after, limit: 50 }, s), c => !!c.transfers);
+  const actions = load(async s => (await payhub.actions({ target: batchId }, s)).items, c => !!c.actions);
+  const approval = $derived(actions.data?.find(a => a.action.kind.startsWith('approve-') && a.actionResult?.items?.some(item => item.done)));
+  const leftOut = $derived([...approval?.action.leaveOut ?? [], ...approval?.approval?.leaveOut ?? []].toSorted((x, y) => x - y));
   const subject = $derived(t('batch.subject', { file: b.file || b.correlationId, ongoing: count(b.ongoing) }));
 </script>
 
@@ -45,6 +48,10 @@
     {#each ['successful', 'failed', 'inDoubt', 'ongoing', 'cancelled', 'skipped'] as const as n (n)}
       {#if b[n]}<dt>{t(`batch.${n}`)}</dt><dd>{count(b[n])}</dd>{/if}
     {/each}
+    {#if approval && leftOut.length}
+      <dt>{t('batch.leftOut')}</dt>
+      <dd class="wrap"><a href={to('/actions/' + part(approval.action.id))}>{leftOut.map(row => `${t('batch.row')} ${row}`).join(', ')}</a></dd>
+    {/if}
     {#each b.amounts as { currency, successfulAmount, totalAmount } (currency)}
       <dt>{t('batch.paid')}</dt>
       <dd>{t('batch.money', { paid: amount(successfulAmount, currency), total: amount(totalAmount, currency), currency })}</dd>

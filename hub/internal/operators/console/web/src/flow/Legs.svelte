@@ -1,7 +1,7 @@
 <script lang="ts">
   // The debits and credits of a payment.
   import type { Leg } from '../api/types';
-  import { amount, isPhone } from '../format';
+  import { amount, isPhone, legName } from '../format';
   import Badge from '../parts/Badge.svelte';
   import Id from '../parts/Id.svelte';
   import { named, t } from '../texts/index.svelte';
@@ -15,7 +15,7 @@
   <tbody>{#each legs as l (l.id)}
     {@const reference = l.providerReference || l.reference}
     <tr>
-      <td><strong>{(isBack && named('legs.back', l.role, '')) || named('legs.role', l.role)}</strong>{#if l.id !== l.role}{' '}<span class="soft">{named('legs.role', l.id)}</span>{/if}</td>
+      <td><strong>{(isBack && named('legs.back', l.role, '')) || named('legs.role', l.role)}</strong>{#if l.id !== l.role}{' '}<span class="soft">{legName(l.id)}</span>{/if}</td>
       <td class="end sum"><span class="soft small">{t(`legs.${l.side}`)}</span> {amount(l.amount.amount, l.amount.currency)} {l.amount.currency}</td>
       <td>{l.tenant}{l.rail ? ` / ${l.rail}` : ''}</td>
       <td class={isPhone(l.account) ? 'whole' : 'wrap'}>{l.account ?? ''}</td>

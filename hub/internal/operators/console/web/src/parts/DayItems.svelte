@@ -8,7 +8,7 @@
   import Answer from './Answer.svelte';
   import Dialog from './Dialog.svelte';
 
-  let { day, position: p, line, close }: { day: finance.DayClose; position: finance.Position; line: string; close: () => void } = $props();
+  let { day, position: p, line, close }: { day: finance.DayFigures; position: finance.Position; line: string; close: () => void } = $props();
   let after = $state('');
   const category = $derived(line === 'adjustments' ? 'write-offs' : line === 'fees' && p.place !== 'books' ? 'charges' : line);
   const list = load(s => finance.dayItems(day, { place: p.place, currency: p.currency, category, after }, s));

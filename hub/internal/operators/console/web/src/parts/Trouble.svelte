@@ -14,7 +14,11 @@
   {#if problem.violations.length}
     <p><strong>{t('batch.invalid')}</strong></p>
     {#if language() === 'en'}<ul>{#each problem.violations as violation, i (i)}<li>{violation}</li>{/each}</ul>
-    {:else}<Technical texts={problem.violations} open />{/if}
+    {:else}
+      {@const cells = problem.cells ?? []}
+      <ul>{#each cells as { line, column, missing }, i (i)}<li>{t(missing ? 'batch.cell.missing' : 'batch.cell.invalid', { line, column })}</li>{/each}</ul>
+      <Technical texts={problem.violations} open={cells.length < problem.violations.length} />
+    {/if}
   {:else}
     <p><strong>{statement.text}</strong></p>
     {#if statement.next}<p>{statement.next}{#if ifLost && problem.kind === 'lost'}{' '}{t(ifLost)}{/if}</p>{/if}

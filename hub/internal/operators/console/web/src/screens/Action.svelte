@@ -1,9 +1,10 @@
 <script lang="ts">
   import { answer } from '../act/acts';
-  import { otherDetails, titleOf } from '../act/effect';
-  import { explain, withoutBalances } from '../act/explain';
+  import { flat, otherDetails, titleOf } from '../act/effect';
+  import { explain, withoutForecasts } from '../act/explain';
   import { may } from '../api/access.svelte';
   import * as batches from '../api/batches';
+  import type * as finance from '../api/finance';
   import * as payhub from '../api/payhub';
   import { placeName } from '../api/rails';
   import type { Target } from '../api/types';
@@ -18,11 +19,13 @@
   import Badge from '../parts/Badge.svelte';
   import Booking from '../parts/Booking.svelte';
   import Command from '../parts/Command.svelte';
+  import DayFigures from '../parts/DayFigures.svelte';
   import Explanation from '../parts/Explanation.svelte';
   import Id from '../parts/Id.svelte';
   import Outcome from '../parts/Outcome.svelte';
   import Said from '../parts/Said.svelte';
   import StatementBreaks from '../parts/StatementBreaks.svelte';
+  import Technical from '../parts/Technical.svelte';
   import Time from '../parts/Time.svelte';
   import TransferRows from '../parts/TransferRows.svelte';
   import { part, to } from '../route.svelte';
@@ -51,7 +54,7 @@
 
 <Answer of={record}>
   {#snippet children(a)}
-    {@const explanation = explain(a.state === 'WAITING' ? a.action : withoutBalances(a.action))}
+    {@const explanation = explain(a.state === 'WAITING' ? a.action : withoutForecasts(a.action))}
     {@const approval = batch.data ? approveBatch(a, batch.data, leftOut) : { ...answer(a, true), evidence }}
     {@const rowsLeftOut = [...a.action.leaveOut ?? [], ...a.approval?.leaveOut ?? []]}
     <div class="stack">
@@ -59,7 +62,7 @@
         <div><p class="small"><a href={to('/actions')}>{t('actions')}</a></p><h1 tabindex="-1">{titleOf(a)}</h1><p class="row"><Badge kind="action" value={a.state} /></p></div>
         {#if a.state === 'WAITING'}<div class="row"><ActButton class="main" disabled={!!batchId && !batch.data && !batch.problem} act={approval} done={record.again}>{t('act.approve')}</ActButton><ActButton act={answer(a, false)} done={record.again}>{t('act.refuse')}</ActButton></div>{/if}
       </header>
-      {#if batch.data?.review}<Review batch={batch.data} select={mark => { view = { page: 1, mark }; }} />{/if}
+      {#if batch.data?.review && a.state === 'WAITING'}<Review batch={batch.data} select={mark => { view = { page: 1, mark }; }} />{/if}
       <section class="card">
         {#if evidence}<div class="pad part"><ItemText item={evidence} /></div>{/if}
         {#if explanation.outcome}<div class="pad part"><Explanation of={a.state === 'WAITING' ? explanation : { ...explanation, caption: t('action.requested.movements') }} /></div>{/if}
@@ -80,6 +83,10 @@
           <dt>{t('action.id')}</dt><dd><Id value={a.action.id} what={t('action.id')} /></dd>
         </dl>
       </section>
+      {#if a.action.dayClose}
+        <DayFigures day={a.action.dayClose as finance.DayFigures} />
+        <Technical texts={flat('dayClose', a.action.dayClose).map(pair => pair.join(' '))} />
+      {/if}
       {#if payment.data}
         <section class="card"><header><h2>{t('payment')}</h2></header><TransferRows transfers={[payment.data]} label={t('payment')} /></section>
       {/if}
@@ -88,7 +95,7 @@
           <header><h2 class="wrap">{batch.data.file || batch.data.correlationId}</h2></header>
           <dl class="facts pad"><Facts batch={batch.data} /></dl>
         </section>
-        {#if batch.data.review}<HeldRows batch={batch.data} bind:view bind:leftOut requested={a.action.leaveOut} mayChoose={a.state === 'WAITING' && !!approval.isPermitted} />{/if}
+        {#if batch.data.review}<HeldRows batch={batch.data} bind:view bind:leftOut requested={rowsLeftOut} mayChoose={a.state === 'WAITING' && !!approval.isPermitted} />{/if}
       {/if}
       <section class="card"><header><h2>{t('action.targets')}</h2></header>
         <ul>{#each a.actionResult?.items ?? a.action.targets as x, i (i)}

@@ -15,6 +15,7 @@
   import TenantChoice from '../parts/TenantChoice.svelte';
   import Time from '../parts/Time.svelte';
   import TransferRows from '../parts/TransferRows.svelte';
+  import { withoutListedRefunds } from '../refunds';
   import { part, route, to } from '../route.svelte';
   import { t } from '../texts/index.svelte';
   import { say } from '../texts/keys';
@@ -83,7 +84,8 @@
       <header><h2>{t(title)}</h2><a href={to('/payments', { createdBy, anyTenant: tenant, requests })}>{say('showAll')}</a></header>
       <Answer of={found} lines={1}>
         {#snippet children(page)}
-          {#if page?.items.length}<TransferRows transfers={page.items} label={t(title)} />{:else if !page?.next}<p class="pad soft">{say('nothing')}</p>{/if}
+          {@const items = withoutListedRefunds(page?.items ?? [], requests ? lists[0].found.data?.items ?? [] : [])}
+          {#if items.length}<TransferRows transfers={items} label={t(title)} />{:else if !page?.next}<p class="pad soft">{say('nothing')}</p>{/if}
           {#if page?.next}<p class="pad soft">{say('latest')}</p>{/if}
         {/snippet}
       </Answer>

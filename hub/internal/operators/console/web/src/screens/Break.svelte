@@ -59,7 +59,7 @@
               <dt>{t('position.difference')}</dt><dd>{money(b.item.amount, b.item.currency)}</dd>
             {/if}
             {#if b.account}<dt>{t('accounts.account')}</dt><dd class="mono wrap">{b.account}</dd>{/if}
-            {#if b.evidence}<dt>{t('breaks.evidence')}</dt><dd class="wrap">{b.evidence}</dd>{/if}
+            {#if b.evidence}<dt>{t('breaks.evidence')}</dt><dd class="wrap">{b.evidence.replace(/\bline (\d+)/g, (_, n) => t('said.line', { n }))}</dd>{/if}
           </dl>
         </section>
         <section class="card"><header><h2>{t('payment.facts')}</h2></header>

@@ -8,7 +8,7 @@
   import Legs from '../flow/Legs.svelte';
   import Money from '../flow/Money.svelte';
   import { nextStepOf, sentenceOf } from '../facts';
-  import { amount, duration, hasFee, idOf, isImported, isPhone, isReturnOfPayout, nameOf, party, shownState, words } from '../format';
+  import { amount, duration, hasFee, idOf, isImported, isPhone, isReturnOfPayout, legName, nameOf, party, shownState, words } from '../format';
   import { load } from '../load.svelte';
   import ActButton from '../parts/ActButton.svelte';
   import ActionRows from '../parts/ActionRows.svelte';
@@ -30,6 +30,7 @@
   import Trouble from '../parts/Trouble.svelte';
   import Whereabouts from '../parts/Whereabouts.svelte';
   import { adviceOf, reasonOf } from '../reasons';
+  import { feeReturnedBy, haveReturnedFees } from '../refunds';
   import { go, part, route, to } from '../route.svelte';
   import { named, t } from '../texts/index.svelte';
 
@@ -47,6 +48,7 @@
     const states = record.data?.refunds.map(r => r.state) ?? [];
     return states.includes('IN_DOUBT') ? 'IN_DOUBT' : states.includes('RECEIVED') || states.includes('RESERVED') ? 'PENDING' : '';
   });
+  const returnedFee = $derived(feeReturnedBy(record.data?.refunds ?? []));
   const tenants = limitTo(() => [payment.data?.tenantId, payment.data?.payeeTenantId]);
   // The id of a refund names its request. The payment that moves its money has the parties and the outcome.
   const refundsPayment = $derived(payment.data?.request && payment.data.details?.summary?.kind === 'refund' && !route.query.has('request')
@@ -62,6 +64,8 @@
   /** The legs of a released flow are only inferred, and its operations have no state. */
   const hasLegs = (x: TransferDetail) => !!x.details?.legs?.length && (x.details.movements ?? []).every(m => m.state);
   const kind = (x: TransferDetail) => (x.request ? 'request' : 'payment');
+  /** payhub gives a refund or a return without a note the English name of its kind. */
+  const noteOf = ({ details: d }: TransferDetail) => (d?.note === { refund: 'Refund', return: 'Return' }[d?.summary?.kind as string] ? named('kind', d!.summary!.kind) : d?.note);
   const subject = (x: TransferDetail) => `${amount(x.amount, x.currency)} ${x.currency}, ${nameOf(x, 'payer')} → ${nameOf(x, 'payee')}`;
 </script>
 
@@ -75,7 +79,8 @@
           <p class="small"><a href={to('/payments')}>{t('payments')}</a></p>
           <h1 tabindex="-1">{amount(x.amount, x.currency)} {x.currency} <span class="soft">{x.payer && x.payee ? t('payment.from.to', { payer: nameOf(x, 'payer'), payee: nameOf(x, 'payee') }) : named('kind', summary?.kind ?? '')}</span></h1>
           <p class="row"><Badge kind={kind(x)} value={shownState(x)} />{#if refunding}<Badge kind="refund" value={refunding} />{/if}
-            <span class="soft">{record.data?.refunded && !x.details?.returns ? t('refunds.total', { amount: `${amount(record.data.refunded, x.currency)} ${x.currency}` }) : named(kind(x), `${shownState(x)}.means`)}</span></p>
+            <span class="soft">{record.data?.refunded && !x.details?.returns ? t('refunds.total', { amount: `${amount(record.data.refunded, x.currency)} ${x.currency}` }) : named(kind(x), `${shownState(x)}.means`)}</span>
+            {#if returnedFee}<span class="soft">{t('refunds.fee', { fee: returnedFee })}</span>{/if}</p>
         </div>
         <div class="row acts">
           {#if open(x).length}<ActButton class="main" data-key="r" aria-keyshortcuts="r" act={retry(x)} done={payment.again}>{t('act.retry')}</ActButton>{/if}
@@ -124,7 +129,7 @@
                 {#if side === 'payee' && summary?.holder}<div class="wait">{t('payment.holder', { name: summary.holder })}</div>{/if}
               </dd>
             {/each}
-            {#if x.details?.note}<dt>{t('payment.note')}</dt><dd class="wrap">{x.details.note}</dd>{/if}
+            {#if x.details?.note}<dt>{t('payment.note')}</dt><dd class="wrap">{noteOf(x)}</dd>{/if}
             <dt>{t('payment.started')}</dt><dd>{#if x.startedAt}<Time at={x.startedAt} absolute />{:else}–{/if}{#if x.startedAt && x.endedAt}<span class="soft">, {t('payment.took', { time: duration(x.endedAt - x.startedAt) })}</span>{/if}</dd>
             {#if hasFee(x, 'payer')}<dt>{t('payment.fee.payer')}</dt><dd>{amount(x.details!.payer.fee!, x.details!.payer.feeCurrency)} {x.details!.payer.feeCurrency}</dd>{/if}
             {#if x.details?.debit && hasFee(x, 'payer')}<dt>{t('payment.debit')}</dt><dd>{amount(x.details.debit.amount, x.details.debit.currency)} {x.details.debit.currency}</dd>{/if}
@@ -146,7 +151,7 @@
           </dl>
         </div>
       </section>
-      {#if x.products?.length}<Products products={x.products} hasFailed={x.state === 'ABORTED'} />{/if}
+      {#if x.products?.length}<Products products={x.products} hasFailed={x.state === 'ABORTED'} areFeesReturned={haveReturnedFees(record.data?.refunds ?? [])} />{/if}
       {#if (x.state === 'COMMITTED' || x.details?.granted) && hasLegs(x)}<Whereabouts transfer={x} subject={subject(x)} />{/if}
       {#each x.details?.suspense ?? [] as held, i (i)}<SuspenseExits {held} />{/each}
       {#if x.details?.returns?.length}<Returns returns={x.details.returns} />{/if}
@@ -162,7 +167,7 @@
               <div class="scroll"><table class="folds">
                 <thead><tr><th>{t('money.operation')}</th><th>{t('money.ledger')}</th><th>{t('money.outcome')}</th><th>{t('money.reference')}</th><th>{t('money.key')}</th></tr></thead>
                 <tbody>{#each x.details.movements as m, i (i)}
-                  <tr><td><strong>{named('operation', m.operation)}</strong>{#if m.leg}{' '}<span class="soft">{named('legs.role', m.leg)}</span>{/if}</td><td>{m.tenantId}{m.rail ? ` / ${m.rail}` : ''}</td><td class="wide">{#if m.state}<Badge kind="progress" value={m.state} />{:else}<Badge kind="outcome" value={m.outcome || 'open'} />{/if} <span class="soft small wrap">{reasonOf(m.code)}</span><Technical texts={[m.reason]} /></td>
+                  <tr><td><strong>{named('operation', m.operation)}</strong>{#if m.leg}{' '}<span class="soft">{legName(m.leg)}</span>{/if}</td><td>{m.tenantId}{m.rail ? ` / ${m.rail}` : ''}</td><td class="wide">{#if m.state}<Badge kind="progress" value={m.state} />{:else}<Badge kind="outcome" value={m.outcome || 'open'} />{/if} <span class="soft small wrap">{reasonOf(m.code)}</span><Technical texts={[m.reason]} /></td>
                     <td>{#if m.reference && m.reference !== m.key}<Id value={m.reference} what={t('money.reference')} />{/if}</td><td class="wide key">{#if m.key}<Id value={m.key} what={t('money.key')} />{/if}</td></tr>
                 {/each}</tbody>
               </table></div>

@@ -11,6 +11,7 @@
   import Badge from '../parts/Badge.svelte';
   import Empty from '../parts/Empty.svelte';
   import More from '../parts/More.svelte';
+  import Said from '../parts/Said.svelte';
   import StatementCells from '../parts/StatementCells.svelte';
   import StatementLayout from '../parts/StatementLayout.svelte';
   import StatementPreview from '../parts/StatementPreview.svelte';
@@ -124,7 +125,7 @@
       {#if files?.length || open}
         <details bind:open><summary>{t('layout')}</summary>
           <p class="soft small">{t(sample?.problem && sample.table ? 'layout.ask' : 'layout.about')}</p>
-          {#if sample?.problem && sample.problem !== failure}<p class="wait wrap" role="status">{sample.problem}</p>{/if}
+          {#if sample?.problem && sample.problem !== failure}<div class="wait wrap" role="status"><Said lead="said.wait" text={sample.problem} /></div>{/if}
           {#if sample?.table}
             {#if sample.columns?.direction}<p class="soft small">{t('layout.ask.marks')}</p>{/if}
             <StatementCells table={sample.table} read={sample.read} bind:layout changed={nameLayout} />
@@ -135,7 +136,7 @@
         </details>
       {/if}
     </form>
-    {#if failure}<p class="pad bad wrap" role="alert">{failure}</p>{/if}
+    {#if failure}<div class="pad bad wrap" role="alert"><Said lead="said.statement" text={failure} /></div>{/if}
     {#if problem}<Trouble {problem} />{/if}
   </section>
   {#if saved.length}

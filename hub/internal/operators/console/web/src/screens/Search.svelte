@@ -10,6 +10,7 @@
   import Rejections from '../parts/Rejections.svelte';
   import Said from '../parts/Said.svelte';
   import TransferRows from '../parts/TransferRows.svelte';
+  import { withoutListedRefunds } from '../refunds';
   import { go, part, route, to } from '../route.svelte';
   import { t } from '../texts/index.svelte';
 
@@ -20,7 +21,10 @@
     const value = number && readAmount(number, currency).value;
     return value ? `${value} ${currency ?? ''}`.trim() : typed;
   }
-  const found = load(s => payhub.search(forServer(text), s));
+  const found = load(async s => {
+    const f = await payhub.search(forServer(text), s);
+    return { ...f, transactionRequests: withoutListedRefunds(f.transactionRequests, f.transfers) };
+  });
 
   const size = (f: Found) => f.transfers.length + f.transactionRequests.length + f.instances.length + f.incidents.length + f.inbound.length + (f.others?.length ?? 0)
     + (f.rejections?.length ?? 0);

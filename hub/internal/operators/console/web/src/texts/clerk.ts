@@ -27,6 +27,8 @@ export const clerkEn = {
   'said.good': 'No problem was found.',
   'said.wait': 'There is a warning.',
   'said.bad': 'There is an error.',
+  'said.statement': 'The statement could not be used. Check the file, its date and its rail.',
+  'said.line': 'line {n}',
   'because.amount': 'amount',
   'because.payer': 'payer',
   'because.payee': 'payee',

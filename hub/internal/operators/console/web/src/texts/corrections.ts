@@ -16,7 +16,7 @@ export const correctionsEn = {
   'payment.drawsOn': 'Original payment',
 
   'whereabouts': 'Where the money is now',
-  'whereabouts.has': '{account} has {amount}',
+  'whereabouts.has': '{account} has {amount} of this payment',
   'whereabouts.refundFees': 'after {fee} of fees for its refunds',
   'whereabouts.paidOut': '{amount} was paid out through {rail}',
   'whereabouts.owes': '{account} owes {amount}',
@@ -120,7 +120,6 @@ export const correctionsEn = {
   'does.disable-webhook': '',
   'does.issue-key': '',
   'does.rotate-key': '',
-  'does.revoke-key': '',
   'does.stop-key': '',
   'does.recover': '',
   'does.skip-recovery': '',

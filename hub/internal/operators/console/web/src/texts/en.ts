@@ -212,6 +212,8 @@ export const en = {
 
   'refunds': 'Refunds',
   'refunds.total': '{amount} was refunded to the payer.',
+  'refunds.fee': 'The payer also got its fee of {fee} back.',
+  'refunds.fee.short': '+ {fee} of fees returned',
   'refunds.left': 'Refundable: {amount}',
   'refund.PENDING': 'Refund in progress',
   'refund.IN_DOUBT': 'Refund in doubt',
@@ -291,6 +293,7 @@ export const en = {
   'legs.role.exchange': 'Exchange',
   'legs.role.suspense': 'Suspense',
   'legs.role.charge': 'Charge',
+  'legs.reversed': 'given back',
   'operation.hold': 'Hold',
   'operation.credit': 'Credit',
   'operation.book': 'Debit',

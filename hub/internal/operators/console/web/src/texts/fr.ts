@@ -215,6 +215,8 @@ export const fr: Texts = {
 
   'refunds': 'Remboursements',
   'refunds.total': 'Montant remboursé au payeur : {amount}.',
+  'refunds.fee': 'Ses frais de {fee} lui ont aussi été restitués.',
+  'refunds.fee.short': '+ {fee} de frais restitués',
   'refunds.left': 'Remboursable : {amount}',
   'refund.PENDING': 'Remboursement en cours',
   'refund.IN_DOUBT': 'Remboursement en suspens',
@@ -294,6 +296,7 @@ export const fr: Texts = {
   'legs.role.exchange': 'Change',
   'legs.role.suspense': 'Compte d’attente',
   'legs.role.charge': 'Frais prélevés',
+  'legs.reversed': 'restitution',
   'operation.hold': 'Réservation',
   'operation.credit': 'Crédit',
   'operation.book': 'Débit',

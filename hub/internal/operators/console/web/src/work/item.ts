@@ -4,7 +4,7 @@ import type { Schemas, WorkItem } from '../api/types';
 import { count, money, words } from '../format';
 import { reasonOf } from '../reasons';
 import { part, to } from '../route.svelte';
-import { firstComplete, named, t } from '../texts/index.svelte';
+import { firstComplete, language, named, t } from '../texts/index.svelte';
 
 /** What an item and the evidence of an approval have in common. */
 export type Described = Pick<Schemas['WorkEvidence'], 'kind' | 'cause' | 'summary' | 'amounts' | 'facts'>;
@@ -32,12 +32,15 @@ export function partiesOf({ facts: { payerName: payer, payeeName: payee } = {} }
   return firstComplete(['item.parties', 'item.parties.from', 'item.parties.to'], { payer, payee });
 }
 
+/** The report of a webhook is payhub's own English, and no quotation. */
+export const technicalOf = (item: Described) => (item.kind === 'webhooks' && language() !== 'en' ? item.facts?.report : undefined);
+
 /** The other facts, as pairs of a label and a value. */
 export function detailsOf(item: Described): [string, string][] {
   const f = item.facts ?? {};
   const quoted = (text?: string) => text && t('item.quoted', { text });
   const details: [string, string | undefined][] = [
-    [named('item.report', item.kind, t('item.report')), quoted(f.report)],
+    [named('item.report', item.kind, t('item.report')), technicalOf(item) ? '' : quoted(f.report)],
     [t('item.code'), f.code && reasonOf(f.code)],
     [t('item.reason'), quoted(f.reason)],
     [t('item.typed'), quoted(f.typed)],

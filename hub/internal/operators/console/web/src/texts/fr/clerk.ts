@@ -29,6 +29,8 @@ export const clerkFr: Record<keyof typeof clerkEn, string> = {
   'said.good': 'Aucun problème détecté.',
   'said.wait': 'Il y a un avertissement.',
   'said.bad': 'Il y a une erreur.',
+  'said.statement': 'Le relevé n’a pas pu être utilisé. Vérifiez le fichier, sa date et son rail.',
+  'said.line': 'ligne {n}',
   'because.amount': 'montant',
   'because.payer': 'payeur',
   'because.payee': 'bénéficiaire',

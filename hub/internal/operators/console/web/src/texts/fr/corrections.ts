@@ -18,7 +18,7 @@ export const correctionsFr: Record<keyof typeof correctionsEn, string> = {
   'payment.drawsOn': 'Paiement d’origine',
 
   'whereabouts': 'Où sont les fonds',
-  'whereabouts.has': '{account} détient {amount}',
+  'whereabouts.has': '{account} détient {amount} de ce paiement',
   'whereabouts.refundFees': 'après {fee} de frais de remboursement',
   'whereabouts.paidOut': 'Versé par {rail} : {amount}',
   'whereabouts.owes': '{account} doit {amount}',
@@ -121,7 +121,6 @@ export const correctionsFr: Record<keyof typeof correctionsEn, string> = {
   'does.disable-webhook': 'Plus rien n’est envoyé à ce webhook, qui ne pourra pas être réactivé.',
   'does.issue-key': 'Le client reçoit une nouvelle clé.',
   'does.rotate-key': 'Le client reçoit une nouvelle clé, et les précédentes expirent après le délai de recouvrement.',
-  'does.revoke-key': 'La clé ne fonctionne plus. Ses webhooks et ses paiements en attente continuent jusqu’à leur arrêt.',
   'does.stop-key': 'Les webhooks de la clé sont désactivés et ses mandats annulés. Ses paiements et les lignes de ses lots sont annulés s’ils n’ont pas été envoyés.',
   'does.recover': 'Le hub reprend ce qui s’est passé depuis sa sauvegarde, puis les travaux antérieurs continuent.',
   'does.skip-recovery': 'Les travaux antérieurs continuent sans reprise : un paiement peut être fait deux fois.',
