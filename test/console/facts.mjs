@@ -148,6 +148,7 @@ function previews() {
     await hub.eventually('the result has the row', async () =>
       /^3,.*SKIPPED,,an operator has left it out/m.test(await (await hub.send(`/api/v1/batches/${batchId}/result.csv`)).text()));
 
+    await page.keyboard.press('Escape');
     await visit(page, '/batches/' + batchId);
     await page.getByRole('link', { name: 'Row 3', exact: true }).click();
     await page.getByRole('heading', { name: 'wages.csv', level: 2 }).waitFor();
