@@ -8,6 +8,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows"
+	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/records/restored"
 	"github.com/payhub/payhub/internal/auth"
 )
@@ -16,7 +17,7 @@ import (
 var KeptFiles = []string{"audit.key", "audit-keys.json", "hub.key", "mojaloop-*.secret", "ledger-*.db", "ledger-*.db-wal"}
 
 // workerBarrier withholds the jobs of users' workers until the recovery, because their payment may have been cancelled. The hub's
-// own jobs go on: their workers wait by themselves, and the recovery is one of them.
+// own jobs go on, unless they ask a caller: their workers wait by themselves, and the recovery is one of them.
 type workerBarrier struct {
 	node    *node
 	client  *sdk.Client
@@ -25,8 +26,15 @@ type workerBarrier struct {
 	isOpen atomic.Bool
 }
 
+// asksCaller reports whether a job can change a payment's next action before its audit. If a restore has lost the payment's outcome,
+// receivers would keep that event, because they drop the repeated outcome as a duplicate. The worker cannot wait instead: the delivery
+// of a start has asked already.
+func asksCaller(jobType string) bool {
+	return jobType == contract.JobPaymentStart || jobType == contract.JobPaymentAsk
+}
+
 func (w *workerBarrier) check(ctx context.Context, jobType string) error {
-	if auth.IsHubJob(jobType) || w.isOpen.Load() {
+	if auth.IsHubJob(jobType) && !asksCaller(jobType) || w.isOpen.Load() {
 		return nil
 	}
 	err := w.barrier.Check(ctx, time.Time{})
