@@ -1,6 +1,6 @@
 # syntax=docker/dockerfile:1
 # Build from the project's root: docker build -f deploy/Dockerfile --build-arg VERSION=1.2.3 -t payhub:1.2.3 .
-FROM golang:1.26-bookworm AS build
+FROM golang:1.27-bookworm AS build
 RUN apt-get update && apt-get install -y --no-install-recommends \
 	librocksdb-dev libsnappy-dev liblz4-dev libzstd-dev zlib1g-dev libbz2-dev && rm -rf /var/lib/apt/lists/*
 WORKDIR /src

@@ -2,10 +2,9 @@ package ops
 
 import (
 	"encoding/json"
+	"encoding/json/jsontext"
 	"strconv"
 	"strings"
-
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 // A variable is stored as its client spelled it, and JSON has many spellings for one value. Searches therefore normalize both sides.

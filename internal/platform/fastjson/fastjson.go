@@ -6,18 +6,16 @@ package fastjson
 
 import (
 	"encoding/json"
+	"encoding/json/jsontext"
+	jsonv2 "encoding/json/v2"
 	"errors"
 	"slices"
-
-	jsonv2 "github.com/go-json-experiment/json"
-	"github.com/go-json-experiment/json/jsontext"
-	jsonv1 "github.com/go-json-experiment/json/v1"
 )
 
 // compatible is the behaviour of encoding/json without its error reporting, which needs a second pass over the text.
 var compatible = jsonv2.JoinOptions(
-	jsonv1.DefaultOptionsV1(),
-	jsonv1.ReportErrorsWithLegacySemantics(false),
+	json.DefaultOptionsV1(),
+	json.ReportErrorsWithLegacySemantics(false),
 	jsonv2.WithUnmarshalers(jsonv2.UnmarshalFromFunc(readNumber)),
 )
 

@@ -4,11 +4,10 @@ package jsonlimit
 
 import (
 	"bytes"
+	"encoding/json/jsontext"
 	"fmt"
 	"slices"
 	"strings"
-
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 // Limits bound a document. Every number must be set.

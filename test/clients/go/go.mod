@@ -1,6 +1,6 @@
 module github.com/payhub/payhub/test/clients/go
 
-go 1.26.0
+go 1.27.0
 
 require (
 	github.com/camunda/zeebe/clients/go/v8 v8.5.5
