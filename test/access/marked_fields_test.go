@@ -22,6 +22,7 @@ var unmarked = map[string]any{
 	"from.institution": "greenbank", "to.institution": "bluebank", "tenantId": "greenbank",
 	"subId": nil, "bankCode": nil, "executeAt": nil, "expiresAt": nil, // these would change where or when the payment goes
 	"kind": nil, "program": nil, // These would change who pays.
+	"amountType": nil, "authenticationType": nil, "payerCurrency": nil, // These are codes, and only a Mojaloop payment may have them.
 	"registeringInstitution": "registry", "purpose": "SALA", "reference": "r-17", "reason": "test", "country": "CH",
 	"payments.from.address": nil, // A batch has none.
 }
