@@ -26,9 +26,10 @@ func creatorPattern(creator string) string {
 }
 
 // ofCreator narrows the rows to those that may be a creator's. A request has its creator under another name than a payment.
-func (c *condition) ofCreator(creator string) {
+func (c *paymentCondition) ofCreator(creator string) {
 	quoted, _ := json.Marshal(creator) // A string always has a JSON form.
 	c.where("(created_by = ? OR "+creatorInFacts+")", creator, "%"+likeText(string(quoted))+"%")
+	c.lookups = append(c.lookups, prefixLookup(maxSelective, []string{creator, ""}, "created_by"))
 }
 
 // factsRejectedByHook is factsFailedByHook for the facts of a payment without legs.

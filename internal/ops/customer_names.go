@@ -49,7 +49,7 @@ type nameRows struct {
 func (f *facts) nameRows(startedAt int64) nameRows {
 	rows, customers := nameRows{all: f.names(), listedAt: startedAt}, f.customers()
 	for _, name := range rows.all {
-		if slices.Contains(customers, strings.TrimPrefix(name, customerName)) {
+		if name == collectionName || slices.Contains(customers, strings.TrimPrefix(name, customerName)) {
 			rows.listed = append(rows.listed, name)
 		}
 	}

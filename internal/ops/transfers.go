@@ -157,7 +157,7 @@ func (f *TransferFilter) condition(andCollections bool) (c paymentCondition, err
 		}
 	}
 	if andCollections {
-		c.requestsOrCollections(f.States)
+		c.requestsOrCollections(f.States, f.Started)
 	} else {
 		c.where("kind = ?", kind)
 		c.inStates(kind, f.States...)

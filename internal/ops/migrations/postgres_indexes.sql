@@ -11,6 +11,7 @@ CREATE INDEX payments_owed ON payments (started_at) WHERE owed > 0;
 CREATE INDEX payments_tenant_started ON payments (substr(tenant, 1, 64), kind, started_at, instance_key);
 CREATE INDEX payments_payee_tenant_started ON payments (substr(payee_tenant, 1, 64), kind, started_at, instance_key);
 CREATE INDEX payments_currency_started ON payments (substr(currency, 1, 64), kind, started_at, instance_key);
+CREATE INDEX payments_creator_started ON payments (substr(created_by, 1, 64), kind, started_at, instance_key);
 DROP INDEX payments_tenant;
 DROP INDEX payments_payee_tenant;
 DROP INDEX payments_currency;
