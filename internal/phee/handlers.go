@@ -54,30 +54,35 @@ func Handlers(p Parts) []sdk.Handler {
 		c := p.Collector()
 		handlers = append(handlers, mpesa.InitTransfer(c), mpesa.GetTransactionStatus(c), mpesa.DeleteWorkflowInstanceKey())
 	}
+	handlers = p.withReads(handlers, p.Tenants...)
 	for _, t := range p.Tenants {
-		handlers = append(handlers,
-			ams.PartyLookupLocal(t, p.Systems), ams.PayerLocalQuote(t, p.Systems), ams.PayeeQuote(t, p.Systems, p.refuseQuote()),
-			ams.PayeeCommitTransfer(t, p.Systems), ams.PayeeDepositTransfer(t, p.Systems), ams.PayeeLoanTransfer(t, p.Systems),
-			ams.InteropPartyRegistration(t, p.Systems), ams.AccountIdentifier(t))
-		if p.Scheme != nil {
-			handlers = append(handlers,
-				mojaloop.PartyLookupRequest(t, p.Scheme, p.Inbound), mojaloop.PartyLookupLocalResponse(t, p.Scheme),
-				mojaloop.Quote(t, p.Scheme, p.Inbound), mojaloop.PayeeQuoteResponse(t, p.Scheme),
-				mojaloop.SendTransferRequest(t, p.Scheme, p.Inbound), mojaloop.PayeeTransferResponseWith(t, p.Scheme, p.status),
-				mojaloop.PayerRequestConfirm(t, p.Inbound, p.Confirm), mojaloop.TransactionRequestWorker(t, p.Scheme, p.Inbound),
-				mojaloop.SendTransactionStateResponse(t, p.Scheme), mojaloop.PartyRegistrationOracle(t, p.Scheme))
-		}
-	}
-	for i, h := range handlers {
-		handlers[i] = h.With(p.reads()...)
+		handlers = append(handlers, p.withReads(p.ofTenant(t), t)...)
 	}
 	return handlers
 }
 
-// reads are the health checks of what the tenants' jobs call.
-func (p Parts) reads() []sdk.HandlerOption {
-	checks := jobs.Reads(p.Systems, p.Tenants...)
-	for _, t := range p.Tenants {
+// ofTenant serves the job types that end with a tenant's name.
+func (p Parts) ofTenant(t string) []sdk.Handler {
+	handlers := []sdk.Handler{
+		ams.PartyLookupLocal(t, p.Systems), ams.PayerLocalQuote(t, p.Systems), ams.PayeeQuote(t, p.Systems, p.refuseQuote()),
+		ams.PayeeCommitTransfer(t, p.Systems), ams.PayeeDepositTransfer(t, p.Systems), ams.PayeeLoanTransfer(t, p.Systems),
+		ams.InteropPartyRegistration(t, p.Systems), ams.AccountIdentifier(t),
+	}
+	if p.Scheme == nil {
+		return handlers
+	}
+	return append(handlers,
+		mojaloop.PartyLookupRequest(t, p.Scheme, p.Inbound), mojaloop.PartyLookupLocalResponse(t, p.Scheme),
+		mojaloop.Quote(t, p.Scheme, p.Inbound), mojaloop.PayeeQuoteResponse(t, p.Scheme),
+		mojaloop.SendTransferRequest(t, p.Scheme, p.Inbound), mojaloop.PayeeTransferResponseWith(t, p.Scheme, p.status),
+		mojaloop.PayerRequestConfirm(t, p.Inbound, p.Confirm), mojaloop.TransactionRequestWorker(t, p.Scheme, p.Inbound),
+		mojaloop.SendTransactionStateResponse(t, p.Scheme), mojaloop.PartyRegistrationOracle(t, p.Scheme))
+}
+
+// withReads gives handlers the health checks of what the jobs of some tenants call.
+func (p Parts) withReads(handlers []sdk.Handler, tenants ...string) []sdk.Handler {
+	checks := jobs.Reads(p.Systems, tenants...)
+	for _, t := range tenants {
 		if p.Providers != nil {
 			if provider, has := p.Providers(t); has {
 				checks = append(checks, sdk.Reads("mobile money provider of "+t, provider.Health))
@@ -89,7 +94,10 @@ func (p Parts) reads() []sdk.HandlerOption {
 			}
 		}
 	}
-	return checks
+	for i, h := range handlers {
+		handlers[i] = h.With(checks...)
+	}
+	return handlers
 }
 
 // mocks serves the jobs of the mock connector, where they are wanted.
