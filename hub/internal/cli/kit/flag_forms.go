@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -80,6 +79,11 @@ func CheckFlags(c *cobra.Command) error {
 	return nil
 }
 
+// plainValues says what a flag takes, by its type.
+var plainValues = map[string]string{
+	"bool": "true or false", "float64": "a number", "int": "a number", "int32": "a number", "int64": "a number", "uint64": "a number",
+}
+
 // FlagError turns an error of the flag parser into a usage error.
 func FlagError(c *cobra.Command, err error) error {
 	if c.HasSubCommands() && len(c.Flags().Args()) > 0 { // The flag is that of a mistyped command.
@@ -91,12 +95,10 @@ func FlagError(c *cobra.Command, err error) error {
 			hint = "the nearest is --" + nearest + "; " + hint
 		}
 	}
-	if invalid, ok := errors.AsType[*pflag.InvalidValueError](err); ok && errors.Is(err, strconv.ErrSyntax) {
-		expected := "a number"
-		if invalid.GetFlag().Value.Type() == "bool" {
-			expected = "true or false"
+	if invalid, ok := errors.AsType[*pflag.InvalidValueError](err); ok {
+		if expected, isPlain := plainValues[invalid.GetFlag().Value.Type()]; isPlain {
+			why = fmt.Sprintf("--%s %q is not %s", invalid.GetFlag().Name, invalid.GetValue(), expected)
 		}
-		why = fmt.Sprintf("--%s %q is not %s", invalid.GetFlag().Name, invalid.GetValue(), expected)
 	}
 	return Usage(CommandName(c), why, hint)
 }
