@@ -8,6 +8,14 @@ import (
 	"github.com/payhub/payhub/internal/platform/fastjson"
 )
 
+const (
+	encodedTerms = `{"transactionId":"0b6f1c1e-6d3b-5f0e-9a55-3f1f0c1d2e3f","tenantId":"greenbank","payeeTenantId":"bluebank",` +
+		`"amount":{"amount":"0.01","currency":"USD"},"clientCorrelationId":"order-1","timeoutMillis":30000,` +
+		`"key":{"api":"transfer","bodyHash":"q83vASNFZ4mrze8BI0VniavN7wEjRWeJq83vASNFZ4k="}}`
+	encodedReport = `{"step":2,"owner":2251799813685249,"results":[{"reference":"a:hold","finding":"done"}],` +
+		`"lookup":{"legs":{"payer":{"account":"green-1","name":"Zoë \u003c","quoted":{"amount":"0.10","currency":"USD"}}}}}`
+)
+
 func FuzzMembersAndElementsAgreeWithEncodingJSON(f *testing.F) {
 	for _, text := range []string{
 		encodedTerms, encodedReport, ``, `{}`, `[]`, `null`, `"{"`, ` { "a" : [ 1 , {"b":"]}"} ] , "c\"" : "\\" , "" : null } `,
