@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"reflect"
+	"strings"
 	"testing"
 
 	"pgregory.net/rapid"
@@ -75,7 +76,8 @@ func TestAnEnvelopeIsAppendedAsEncodingJSONWritesIt(t *testing.T) {
 			}
 			plain, _ := json.Marshal(value)
 			want = bytes.Replace(want, plain, append(plain[:len(plain)-1:len(plain)-1], constantsOf(r)+"}"...), 1)
-			if got.String() != `"before"`+string(want) {
+			// An audit stream is signed, so it keeps the escape for a byte that is no UTF-8.
+			if strings.ReplaceAll(got.String(), `\ufffd`, "\ufffd") != `"before"`+string(want) {
 				t.Fatalf("got\n%s, want\n%s", got.String()[8:], want)
 			}
 		}))

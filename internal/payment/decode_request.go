@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 )
 
 // DecodeRequest reads a money task's input request. It rejects unknown fields, because a misspelt "bearer" would charge the wrong party.
@@ -25,8 +24,8 @@ func DecodeRequest(request []byte, into any) error {
 	if err == nil {
 		return nil
 	}
-	// Only a mismatch of types needs explaining. encoding/json gives no typed error for a string in place of a json.Number.
-	if mismatch := (*json.UnmarshalTypeError)(nil); !errors.As(err, &mismatch) && !strings.Contains(err.Error(), "invalid number literal") {
+	// Only a mismatch of types needs explaining.
+	if _, isMismatch := errors.AsType[*json.UnmarshalTypeError](err); !isMismatch {
 		return fmt.Errorf("request: %w", err)
 	}
 	path, value := misfit("request", request, decode)

@@ -2,14 +2,12 @@ package jsonbody
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"reflect"
 	"regexp"
-	"slices"
-	"strings"
-	"unicode"
 
 	"github.com/payhub/payhub/hub/internal/orders/intake"
 )
@@ -20,22 +18,13 @@ func Decode(body []byte, into any) (v intake.Violations, decoded bool) {
 	var wrong *json.UnmarshalTypeError
 	switch {
 	case errors.As(err, &wrong):
-		v.Add(intake.Malformed, intake.Field(fieldOf(wrong)), "must be %s, and is a JSON %s", kindOf(wrong), wrong.Value)
+		v.Add(intake.Malformed, intake.Field(cmp.Or(wrong.Field, "the body")), "must be %s, and is a JSON %s", kindOf(wrong), wrong.Value)
 	case err != nil:
 		v.Add(intake.Unreadable, "the body", "cannot be read")
 	default:
 		spelling(body, reflect.TypeOf(into).Elem(), "", &v)
 	}
 	return v, err == nil
-}
-
-// fieldOf is the path to a field as the request has it. Go's reader puts the names of embedded types in, which alone begin with a capital.
-func fieldOf(wrong *json.UnmarshalTypeError) string {
-	if wrong.Field == "" {
-		return "the body"
-	}
-	embedded := func(name string) bool { return strings.IndexFunc(name, unicode.IsUpper) == 0 }
-	return strings.Join(slices.DeleteFunc(strings.Split(wrong.Field, "."), embedded), ".")
 }
 
 func kindOf(wrong *json.UnmarshalTypeError) string {

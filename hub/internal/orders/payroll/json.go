@@ -3,6 +3,7 @@ package payroll
 import (
 	"bytes"
 	"encoding/json"
+	"encoding/json/jsontext"
 	"errors"
 	"fmt"
 	"io"
@@ -46,18 +47,23 @@ type identifier struct {
 
 // readJSON reads a JSON array of payments, one after the other.
 func readJSON(content []byte, rows *rowList) {
-	d := json.NewDecoder(bytes.NewReader(bytes.TrimPrefix(content, []byte(jsonbody.ByteOrderMark))))
-	if t, err := d.Token(); err != nil || t != json.Delim('[') {
+	content = bytes.TrimPrefix(content, []byte(jsonbody.ByteOrderMark))
+	// jsonbody.Canonical reports these two faults for each row.
+	d := jsontext.NewDecoder(bytes.NewReader(content), jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
+	if t, err := d.ReadToken(); err != nil || t.Kind() != '[' {
 		rows.add(intake.Unreadable, "the body", "is not a JSON array of payments")
 		return
 	}
-	for n := 1; d.More(); n++ {
+	for n := 1; d.PeekKind() != ']'; n++ {
 		if rows.full() {
 			return
 		}
 		where := fmt.Sprintf("row %d", n)
-		var text json.RawMessage
-		if err := d.Decode(&text); err != nil {
+		text, err := d.ReadValue()
+		if errors.Is(err, io.ErrUnexpectedEOF) {
+			rows.add(intake.Unreadable, "the body", "is cut off: the array does not end")
+			return
+		} else if err != nil {
 			rows.add(intake.Unreadable, where, "is not JSON (near byte %d); the rest was not validated", d.InputOffset())
 			return
 		}
@@ -92,11 +98,8 @@ func readJSON(content []byte, rows *rowList) {
 		fields.PayeeType, fields.Payee = firstIdentifier(row.CreditParty)
 		rows.row(where, &jsonNames, fields)
 	}
-	if _, err := d.Token(); err != nil {
-		rows.add(intake.Unreadable, "the body", "is cut off: the array does not end")
-		return
-	}
-	if _, err := d.Token(); !errors.Is(err, io.EOF) {
+	_, _ = d.ReadToken() // It is the bracket that PeekKind has seen.
+	if _, err := d.ReadToken(); !errors.Is(err, io.EOF) {
 		rows.add(intake.Unreadable, "the body", "has data after the array")
 	}
 }
