@@ -63,7 +63,7 @@ sdks: ## wheels, npm packages and jars of the client libraries, connector SDKs a
 	connectors/package-sdks '$(DIST)/sdks' $(LANGUAGES)
 
 .PHONY: docs
-docs: needs-docs ## the manual as a site with search, in dist/docs (needs Python 3.11 and npm)
+docs: needs-docs ## the manual as a site with search, in dist/docs (needs Python 3.15 and npm)
 	@deploy/site/build
 
 setup: ## install what is missing to build
@@ -158,7 +158,7 @@ generate: setup client-types ## rebuild generated code
 client-types: ## generate the types and methods of the client libraries from the OpenAPI file of /v1
 	connectors/client/generate/run
 
-console: ## generate the API types of the console, and build it (needs Node.js 20.19)
+console: ## generate the API types of the console, and build it (needs Node.js 26)
 	cd hub/internal/operators/console/web && npm ci --no-audit --no-fund && npm run types && npm run build
 
 bench: setup ## benchmarks; each figure with its ratio to a baseline of the same run

@@ -76,7 +76,7 @@
 </header>
 <Link />
 <div class="frame">
-  <nav id="menu" class:open={menu} aria-label={t('menu')}>
+  <nav id="menu" class={{ open: menu }} aria-label={t('menu')}>
     {#each menus.filter(group => entriesOf(group).length) as group (group)}
       <p class="group" id="menu-{group}">{t(`menu.${group}`)}</p>
       <ul aria-labelledby="menu-{group}">
@@ -93,8 +93,8 @@
         <h1 tabindex="-1">{t('denied')}</h1>
         <div class="card"><Empty title={t('denied.title')} /></div>
       {:else if found}
-        {@const Page = found.page.shows}
-        {@const code = found.page.loads}
+        {const Page = $derived(found.page.shows)}
+        {const code = $derived(found.page.loads)}
         <svelte:boundary onerror={thrown => console.error(thrown)}>
           {#if code}<Lazy {code} given={{ ...found.parts, work }} />{:else}<Page {...found.parts} {work} />{/if}
           {#snippet failed(thrown, reset)}<h1 tabindex="-1">{t('broken')}</h1><Trouble problem={problemOf(thrown)} again={reset} />{/snippet}

@@ -10638,6 +10638,8 @@ export interface operations {
                     rows: Record<string, unknown>[];
                     /** @description The hash that covers the remaining parts. */
                     next: string;
+                    /** @description Lets the rows change final states. It must be that of the approved summary. */
+                    correct?: boolean;
                 };
             };
         };
@@ -10649,8 +10651,12 @@ export interface operations {
                 };
                 content: {
                     "application/json": {
-                        /** @description The rows that take the place of an earlier row with their id. */
-                        replaced?: number;
+                        /** @description The rows whose state differs from the stored one, and whether each is applied. */
+                        changes?: Record<string, unknown>[];
+                        /** @description The rows whose request id one of the hub's own payments has. */
+                        duplicates?: Record<string, unknown>[];
+                        /** @description The operations store has failed, so the duplicates are unknown. */
+                        unchecked?: boolean;
                     };
                 };
             };

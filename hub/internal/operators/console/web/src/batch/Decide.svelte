@@ -24,7 +24,7 @@
 </script>
 
 {#each waiting as a (a.action.id)}
-  {@const effect = explain(a.action)}
+  {const effect = $derived(explain(a.action))}
   <div class="effect row">
     <p class="wrap">{t('action.requested', { by: a.action.by, reason: a.action.reason })}<br /><strong>{[effect.outcome, ...effect.notes, ...effect.risks.map(risk => risk.text)].join(' ')}</strong></p>
     <ActButton class="main" act={approveBatch(a, b, leftOut)} done={done}>{t('act.approve')}</ActButton>

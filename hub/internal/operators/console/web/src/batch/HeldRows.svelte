@@ -35,7 +35,7 @@
     </thead>
     <tbody>
       {#each batch.rows as r (r.row)}
-        <tr class:out={!isPaid(r.row)}>
+        <tr class={{ out: !isPaid(r.row) }}>
           <td>
             {#if mayChoose}
               <input type="checkbox" aria-label={t('batch.pay.row', { row: r.row })} disabled={requested.includes(r.row)}
@@ -46,9 +46,9 @@
             {#if r.risk}<span class="count wait" title={language() === 'en' ? r.risk : undefined}>{t('batch.atRisk')}</span>{/if}
           </td>
           <td class="end"><strong>{money(r.amount.amount, r.amount.currency)}</strong></td>
-          <td class="wide wrap payer" class:whole={isPhone(r.payer.partyIdentifier)} data-label={t('payment.payer')}>{r.payer.partyIdentifier}</td>
+          <td class={['wide wrap payer', { whole: isPhone(r.payer.partyIdentifier) }]} data-label={t('payment.payer')}>{r.payer.partyIdentifier}</td>
           <td class="wide wrap" data-label={t('payment.payee')}>
-            {r.payeeName ?? ''} <span class:whole={isPhone(r.payee.partyIdentifier)}>{r.payee.partyIdentifier}</span> <span class="soft">{r.payeeTenant} {r.bankCode ?? ''}</span>
+            {r.payeeName ?? ''} <span class={{ whole: isPhone(r.payee.partyIdentifier) }}>{r.payee.partyIdentifier}</span> <span class="soft">{r.payeeTenant} {r.bankCode ?? ''}</span>
             {#if r.address}<p class="soft small">{addressLine(r.address)}</p>{/if}
           </td>
           <td class="wide wrap" data-label={t('batch.holder')}>

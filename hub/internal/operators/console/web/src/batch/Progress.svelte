@@ -72,7 +72,7 @@
 {/if}
 <!-- The list is read again when its number changes. That reads the whole file, so a running batch does it only a few times. -->
 {#if b.failed || b.returned}
-  {@const unpaid = b.failed + (b.returned ?? 0)}
+  {const unpaid = $derived(b.failed + (b.returned ?? 0))}
   <FailedRows id={batchId} failed={b.status === 'IN_PROGRESS' ? Math.min(unpaid, 20) : unpaid} />
 {/if}
 <section class="card">

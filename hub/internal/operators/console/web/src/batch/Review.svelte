@@ -37,11 +37,11 @@
       {#if payees.pending}<progress value={lookedUp} max={lookedUp + payees.pending} aria-label={t('review.payees.progress')}></progress>{/if}
     </li>
     {#each warningKinds as kind (kind)}
-      {@const n = review.rows[kind]}
+      {const n = $derived(review.rows[kind])}
       {#if n}{@render rows(kind, t(`review.${kind}`, { rows: count(n) }), kind === 'rejected' || kind === 'payeeUnusable' ? 'bad' : 'wait')}{/if}
     {/each}
     {#each ['nameUnchecked', 'respelled'] as const as kind (kind)}
-      {@const n = review.rows[kind]}
+      {const n = $derived(review.rows[kind])}
       {#if n}{@render rows(kind, t(`review.${kind}`, { rows: count(n) }), 'soft')}{/if}
     {/each}
     {#if review.changesUnchecked}<li class="wait">{t('review.changesUnchecked')}</li>{/if}
@@ -57,7 +57,7 @@
   {#if !b.retryOf}
     <ul class="wrap">
       {#each review.payers as p, i (i)}
-        {@const last = p.last}
+        {const last = $derived(p.last)}
         {#if last}
           <li>
             {t('review.last', { payer: payerName(p) })}

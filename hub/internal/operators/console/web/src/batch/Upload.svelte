@@ -55,7 +55,7 @@
     </label>
     <label><span>{t('batch.file')}</span><input required type="file" bind:this={input} /></label>
     <label><span>{t('batch.start', { zone: zone(new Date()) })}</span><input type="datetime-local" bind:value={start} /></label>
-    <button type="submit" class:main={!waiting} disabled={busy}>{t(busy ? 'act.busy' : 'batch.upload')}</button>
+    <button type="submit" class={{ main: !waiting }} disabled={busy}>{t(busy ? 'act.busy' : 'batch.upload')}</button>
     <p class="soft small">{t('batch.new.about')}</p>
   </form>
   {#if waiting}

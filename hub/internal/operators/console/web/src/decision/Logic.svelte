@@ -23,7 +23,7 @@
 </script>
 
 {#if problem}<Trouble {problem} />{:else if status !== 'shown'}<p class="soft" role="status">{t(status === 'loading' ? 'loading' : 'decision.unsupported')}</p>{/if}
-<div class="logic scroll" class:shown={status === 'shown'} bind:this={container}></div>
+<div class={['logic scroll', { shown: status === 'shown' }]} bind:this={container}></div>
 
 <style>
   p { padding: 1rem; }

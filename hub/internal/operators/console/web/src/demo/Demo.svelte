@@ -38,7 +38,7 @@
     <div class="row" role="group" aria-label={say('actor')}>
       <span class="soft">{say('actor')}</span>
       {#each actors as actor (actor)}
-        <button type="button" class:main={operator.name === actor} aria-pressed={operator.name === actor} onclick={() => { operator.name = actor; }}>{say(actor)}</button>
+        <button type="button" class={{ main: operator.name === actor }} aria-pressed={operator.name === actor} onclick={() => { operator.name = actor; }}>{say(actor)}</button>
       {/each}
     </div>
   </header>
@@ -48,7 +48,7 @@
   <ol>
     {#each shown as thing (thing.name)}
       <li>
-        <span class="count" class:done={thing.done} aria-hidden="true">{thing.done ? '✓' : all.indexOf(thing) + 1}</span>
+        <span class={['count', { done: thing.done }]} aria-hidden="true">{thing.done ? '✓' : all.indexOf(thing) + 1}</span>
         <p><strong>{say(thing.name)}</strong> <span class="soft">{say(`${thing.name}.how`)}</span></p>
         <div>{@render next(thing)}</div>
       </li>

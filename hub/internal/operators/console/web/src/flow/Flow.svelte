@@ -90,7 +90,7 @@
 
 <Answer of={about} lines={8}>
   {#snippet children({ detail })}
-    {@const jobs = known ? [] : detail.jobs.filter(j => j.retries > 0)}
+    {const jobs = $derived(known ? [] : detail.jobs.filter(j => j.retries > 0))}
     {#if (open.length && !known) || timers.length || detail.subscriptions.length || jobs.length || tasks.data?.length}
       <ul class="waits" aria-label={t('flow.waits')}>
         {#each known ? [] : open as i (i.incidentKey)}
@@ -119,7 +119,7 @@
         <button type="button" onclick={stopMoving}>{t('cancel')}</button>
       </div>
     {/if}
-    <div class="flow" class:known>
+    <div class={['flow', { known }]}>
       <div class="picture">
         <Diagram definition={detail.processDefinitionKey} process={detail.processDefinitionId} {marks} {signs} label={t('flow.label', { process: words(detail.processDefinitionId), places: [...standing.active.keys()].map(name).join(', ') || t('flow.over') })} ready={m => { model = m; }} reveal={near} {picked}>
           {#snippet tool()}{#if move && detail.state === 'ACTIVE' && chosen === undefined && there.length}<button type="button" aria-pressed={moving} onclick={() => (moving ? stopMoving() : (moving = true))}>{t('flow.move')}</button>{/if}{/snippet}

@@ -13,7 +13,7 @@
 <div class="scroll"><table class="folds" aria-label={t('legs')}>
   <thead><tr><th>{t('legs.leg')}</th><th class="end">{t('payment.amount')}</th><th>{t('legs.place')}</th><th>{t('legs.account')}</th><th>{t('payment.state')}</th><th>{t('money.reference')}</th></tr></thead>
   <tbody>{#each legs as l (l.id)}
-    {@const reference = l.providerReference || l.reference}
+    {const reference = $derived(l.providerReference || l.reference)}
     <tr>
       <td><strong>{(isBack && named('legs.back', l.role, '')) || named('legs.role', l.role)}</strong>{#if l.id !== l.role}{' '}<span class="soft">{legName(l.id)}</span>{/if}</td>
       <td class="end sum"><span class="soft small">{t(`legs.${l.side}`)}</span> {amount(l.amount.amount, l.amount.currency)} {l.amount.currency}</td>

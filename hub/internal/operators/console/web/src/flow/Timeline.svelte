@@ -52,7 +52,7 @@
 
 <ol bind:this={list} aria-label={t('timeline')}>
   {#each lines as l (l.n)}
-    <li class:later={l.n > at} class:chosen={l.n === current}>
+    <li class={{ later: l.n > at, chosen: l.n === current }}>
       <button type="button" class="plain" data-n={l.n} aria-current={l.n === current ? 'step' : undefined} onclick={() => choose(l.n)}>
         <i class={l.tone}></i>
         <span class="what"><span>{l.title}</span>{#if l.note}<span class="note">{l.note}</span>{/if}</span>

@@ -14,7 +14,7 @@
   {#each record.callbacks as c (c.processInstanceKey)}
     <div>
       <p class="row"><Badge kind="callback" value={c.state} /><code class="wrap">{c.url}</code><a class="small" href={to('/instances/' + c.processInstanceKey)}>{t('flow')}</a></p>
-      <ol class="small">{#each c.attempts as a, i (i)}<li><span class="soft"><Time at={a.at} absolute /></span> <span class="wrap" class:bad={!a.delivered}>{#if a.delivered}{t('callback.DELIVERED')}{:else}<Said text={a.error} />{/if}</span></li>{/each}</ol>
+      <ol class="small">{#each c.attempts as a, i (i)}<li><span class="soft"><Time at={a.at} absolute /></span> <span class={['wrap', { bad: !a.delivered }]}>{#if a.delivered}{t('callback.DELIVERED')}{:else}<Said text={a.error} />{/if}</span></li>{/each}</ol>
     </div>
   {/each}
 </section>

@@ -43,16 +43,16 @@
   {#snippet children(f)}
     <div class="stack">
       {#each currenciesOf(f) as currency (currency)}
-        {@const sums = f.currencies.find(c => c.currency === currency)}
-        {@const top = largest([...sums?.in.steps ?? [], ...sums?.out.steps ?? []])}
-        {@const first = sums?.in.steps.findIndex((sum, i) => !sum || some(sum) || some(sums.out.steps[i]))}
-        {@const floats = floatsIn(currency)}
-        {@const topFloat = largest(floats.map(r => r.balance!.available.amount))}
+        {const sums = $derived(f.currencies.find(c => c.currency === currency))}
+        {const top = $derived(largest([...sums?.in.steps ?? [], ...sums?.out.steps ?? []]))}
+        {const first = $derived(sums?.in.steps.findIndex((sum, i) => !sum || some(sum) || some(sums.out.steps[i])))}
+        {const floats = $derived(floatsIn(currency))}
+        {const topFloat = $derived(largest(floats.map(r => r.balance!.available.amount)))}
         <section class="card" aria-label={t('cash', { currency })}>
           <header><h2>{t('cash', { currency })}</h2><span class="soft small">{t('cash.step', { time: duration(f.step) })}</span></header>
           <div class="three">
             {#each sides as [side, colour] (side)}
-              {@const total = f.unknownSteps.length ? t('cash.unknown') : money(sums?.[side].total ?? '0', currency)}
+              {const total = $derived(f.unknownSteps.length ? t('cash.unknown') : money(sums?.[side].total ?? '0', currency))}
               <div role="group" aria-label={t(`cash.${side}`)}>
                 <h3>{t(`cash.${side}`)}</h3>
                 <p class="total wrap">{total}</p>
@@ -66,10 +66,10 @@
               <h3>{t('rail.float')}</h3>
               <ul>
                 {#each floats as r (nameOf(r))}
-                  {@const { available, low, at } = r.balance!}
+                  {const { available, low, at } = $derived(r.balance!)}
                   <li>
-                    <p><span class="wrap">{nameOf(r)}</span> <strong class:bad={low}>{money(available.amount, currency)}</strong></p>
-                    <div class="bar"><i class:low style:width="{share(available.amount, topFloat, 100)}%"></i></div>
+                    <p><span class="wrap">{nameOf(r)}</span> <strong class={{ bad: low }}>{money(available.amount, currency)}</strong></p>
+                    <div class="bar"><i class={{ low }} style:width="{share(available.amount, topFloat, 100)}%"></i></div>
                     <p class="soft small"><Time {at} />{#if low}<span class="bad">{t('rail.low')}</span>{/if}</p>
                   </li>
                 {/each}

@@ -14,15 +14,15 @@
 </script>
 
 {#snippet figure(position: finance.Position, line: (typeof finance.movements)[number] | 'inFlight')}
-  {@const sum = position[line]}
-  <td class="end" class:soft={!sum.count}>
+  {const sum = $derived(position[line])}
+  <td class={['end', { soft: !sum.count }]}>
     {#if sum.count || some(sum.amount)}<span class="soft small n">({count(sum.count)})</span><button type="button" class="figure" onclick={() => { opened = { position, line }; }}>{amount(sum.amount, position.currency)}</button>
     {:else}{amount(sum.amount, position.currency)}{/if}
   </td>
 {/snippet}
 
 {#each currencies as currency (currency)}
-  {@const positions = d.positions.filter(p => p.currency === currency)}
+  {const positions = $derived(d.positions.filter(p => p.currency === currency))}
   <section class="card">
     <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
     <div class="scroll" tabindex="0" role="group" aria-label={currency}><table class="positions" aria-label={t('day.positions', { currency })}>
@@ -41,7 +41,7 @@
         <tr><th scope="row" class="inner">{t('position.inFlight')}</th>{#each positions as p (p.place)}{@render figure(p, 'inFlight')}{/each}</tr>
         {#if positions.some(p => p.statementBalance)}
           <tr><th scope="row" class="inner">{t('position.statement')}</th>{#each positions as p (p.place)}<td class="end">{amount(p.statementBalance ?? '', currency)}</td>{/each}</tr>
-          <tr><th scope="row" class="inner">{t('position.difference')}</th>{#each positions as p (p.place)}<td class="end" class:wait={some(p.difference)}>{amount(p.difference ?? '', currency)}</td>{/each}</tr>
+          <tr><th scope="row" class="inner">{t('position.difference')}</th>{#each positions as p (p.place)}<td class={['end', { wait: some(p.difference) }]}>{amount(p.difference ?? '', currency)}</td>{/each}</tr>
         {/if}
       </tbody>
     </table></div>
@@ -53,7 +53,7 @@
 {#if d.openItems?.length}
   <section class="card"><header><h2>{t('day.open')}</h2></header>
     <table class="open" aria-label={t('day.open')}><tbody>{#each d.openItems as x, i (i)}
-      <tr><td class="wrap">{#if x.breakId}<a class="mono" href={to('/breaks/' + part(x.breakId))}>{x.reference}</a>{:else}<span class:mono={x.reference}>{x.reference || t('day.open.rest')}</span>{/if}
+      <tr><td class="wrap">{#if x.breakId}<a class="mono" href={to('/breaks/' + part(x.breakId))}>{x.reference}</a>{:else}<span class={{ mono: x.reference }}>{x.reference || t('day.open.rest')}</span>{/if}
         <div class="soft small">{[place(x.place), x.date, x.reference && !x.breakId && t('day.open.timing')].filter(Boolean).join(' · ')}</div></td>
         <td class="end">{money(x.amount, x.currency)}</td></tr>
     {/each}</tbody></table>

@@ -25,7 +25,7 @@
           <tr><td><a href={to(`/days/${part(day.tenantId)}/${e.date}`)} onclick={close}>{e.date}</a> {named('position', e.category)}</td><td class="end">{money(e.amount, p.currency)}</td></tr>
         {/each}
         {#each page.items as x, i (i)}
-          {@const link = address(x)}
+          {const link = $derived(address(x))}
           <tr><td class="wrap">{x.descriptionText ?? ''}<div class="mono small">{#if link}<a href={to(link)}>{x.reference}</a>{:else}{x.reference}{/if}</div></td><td class="end">{money(x.amount, p.currency)}</td></tr>
         {:else}{#if !earlier.length}<tr><td class="soft">{t('day.items.none')}</td></tr>{/if}{/each}
       </tbody></table>

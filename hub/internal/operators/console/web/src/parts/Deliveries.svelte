@@ -66,7 +66,7 @@
           <thead><tr><th>{say('event')}</th><th>{say('state')}</th><th>{say('responses')}</th><th><span class="hidden">{say('resend')}</span></th></tr></thead>
           <tbody>
             {#each page.items as d (d.id)}
-              {@const { type, data } = d.event}
+              {const { type, data } = $derived(d.event)}
               <tr>
                 <td class="wide event">
                   <code>{type}</code>
@@ -77,7 +77,7 @@
                 <td class="wide">
                   <ol>
                     {#each d.attempts as a, i (i)}
-                      <li class="wrap"><span class:bad={a.error}>{a.status ? `HTTP ${a.status}` : a.error}</span> <span class="soft small"><Time at={a.at} absolute /></span></li>
+                      <li class="wrap"><span class={{ bad: a.error }}>{a.status ? `HTTP ${a.status}` : a.error}</span> <span class="soft small"><Time at={a.at} absolute /></span></li>
                     {/each}
                   </ol>
                   {#if d.nextAttemptAt}<p class="soft small">{say('next')} <Time at={d.nextAttemptAt} /></p>{/if}

@@ -16,7 +16,7 @@
 </script>
 
 <!-- svelte-ignore a11y_click_events_have_key_events, a11y_no_noninteractive_element_interactions -->
-<dialog class:wide {@attach show} aria-labelledby="dialog-title" oncancel={e => { e.preventDefault(); close(); }} onclick={e => { if (e.target === e.currentTarget) close(); }}>
+<dialog class={{ wide }} {@attach show} aria-labelledby="dialog-title" oncancel={e => { e.preventDefault(); close(); }} onclick={e => { if (e.target === e.currentTarget) close(); }}>
   <div>
     <header><h2 id="dialog-title">{title}</h2><button type="button" class="plain" onclick={close} aria-label={t('close')}>✕</button></header>
     {@render children()}

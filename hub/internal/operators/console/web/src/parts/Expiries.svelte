@@ -29,7 +29,7 @@
         {:else if !e.expiresAt}<td class="soft">{t('expiry.never')}</td>
         {:else if within(e, 0)}<td class="bad">{t('expiry.expired')} <Time at={e.expiresAt} /></td>
         {:else}
-          <td class:wait={within(e, notice)}>{t(e.kind === 'signingKey' ? 'expiry.rotates' : 'expiry.ends')} <Time at={e.expiresAt} /></td>
+          <td class={{ wait: within(e, notice) }}>{t(e.kind === 'signingKey' ? 'expiry.rotates' : 'expiry.ends')} <Time at={e.expiresAt} /></td>
         {/if}
       </tr>
     {/each}</tbody>

@@ -11,7 +11,7 @@
 </script>
 
 <div class="explanation">
-  {#if of.outcome}<p class="wrap outcome" class:bad={of.blocks}><strong>{of.outcome}</strong></p>{/if}
+  {#if of.outcome}<p class={['wrap outcome', { bad: of.blocks }]}><strong>{of.outcome}</strong></p>{/if}
   {#each of.notes as note, i (i)}<p class="wrap">{note}</p>{/each}
   {#if of.movements.length}
     <table>

@@ -8,5 +8,5 @@
   const statement = $derived(statementOf(of.fact, of.done ? 'done' : 'failed', of.detail));
 </script>
 
-<span class="wrap" class:bad={!of.done}>{statement.text} {statement.next}</span>
+<span class={['wrap', { bad: !of.done }]}>{statement.text} {statement.next}</span>
 <Technical texts={statement.technical} />

@@ -30,7 +30,7 @@
         {#if rejected}<p class="bad">{say('rejected')}</p>{/if}
         {#if fee}<p>{say(hasFailed ? 'plannedFee' : areFeesReturned ? 'returnedFee' : fee.bearer === 'PAYEE' ? 'payeesFee' : 'payersFee', { amount: money(fee.amount, fee.currency) })}</p>{/if}
         {#each started as s, j (j)}
-          {@const text = say(s.amount ? 'started' : 'startedAny', { amount: money(s.amount, s.currency) })}
+          {const text = $derived(say(s.amount ? 'started' : 'startedAny', { amount: money(s.amount, s.currency) }))}
           <p class="wrap">
             {#if s.payment}<a href={to('/payments/' + part(s.payment))}>{text}</a>{:else}{text}{/if}
             {#if s.name !== name}<span class="mono soft">{s.name}</span>{/if}

@@ -16,7 +16,7 @@
   <table class="folds" aria-label={t('refunds')}>
     <thead><tr><th>{t('payment.state')}</th><th class="end">{t('payment.amount')}</th><th>{t('payment.receipt')}</th><th>{t('payment.reason')}</th><th class="end">{t('payment.started')}</th></tr></thead>
     <tbody>{#each record.refunds as r (r.transactionId)}
-      {@const fee = feeReturnedBy([r])}
+      {const fee = $derived(feeReturnedBy([r]))}
       <tr>
         <td><Badge kind="payment" value={r.summary?.undone ?? r.state} /></td>
         <td class="end">{amount(r.amount, currency)} <span class="soft">{currency}</span>{#if fee}<div class="soft small">{t('refunds.fee.short', { fee })}</div>{/if}</td>

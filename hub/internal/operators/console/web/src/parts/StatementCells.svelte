@@ -68,8 +68,8 @@
   </tr></thead>
   <tbody>
     {#each table.rows as row (row.line)}
-      {@const r = read?.find(other => other.line === row.line)}
-      <tr class:soft={row.line <= headerLine}>
+      {const r = $derived(read?.find(other => other.line === row.line))}
+      <tr class={{ soft: row.line <= headerLine }}>
         <td><label class="row line">{row.line}
           <select aria-label={t('layout.line.role', { line: row.line })} value={roleOf(row)} onchange={e => chooseRole(row, e.currentTarget.value)}>
             <option value="">–</option>

@@ -38,7 +38,7 @@
   {#if shown?.problem}<Trouble problem={shown.problem} />{/if}
   {#if shown?.run?.error}<div class="bad wrap" role="alert"><Said lead="said.bad" text={shown.run.error} /></div>{/if}
   {#if shown?.run?.result?.statement}
-    {@const s = shown.run.result.statement}
+    {const s = $derived(shown.run.result.statement)}
     <p role="status"><strong>{t('layout.matches', { matched: count(s.matched), rows: count(s.rows) })}</strong> {t(`layout.balances.${verdictOn(shown.run.result)}`)}</p>
     <StatementRows statement={s} />
   {/if}

@@ -27,10 +27,10 @@
   </thead>
   <tbody>
     {#each transfers as x (x.processInstanceKey)}
-      {@const summary = x.details?.summary}
-      {@const [payer, payee] = [nameOf(x, 'payer'), nameOf(x, 'payee')]}
-      {@const [name, number, other] = ledByPayer(x) ? [payer, party(x.payer), payee] : [payee, party(x.payee), payer]}
-      {@const sum = amount(x.amount, x.currency)}
+      {const summary = $derived(x.details?.summary)}
+      {const [payer, payee] = $derived([nameOf(x, 'payer'), nameOf(x, 'payee')])}
+      {const [name, number, other] = $derived(ledByPayer(x) ? [payer, party(x.payer), payee] : [payee, party(x.payee), payer])}
+      {const sum = $derived(amount(x.amount, x.currency))}
       <tr class="leads">
         <td class="who">
           <span class="cut">

@@ -15,7 +15,7 @@
     <p><strong>{t('batch.invalid')}</strong></p>
     {#if language() === 'en'}<ul>{#each problem.violations as violation, i (i)}<li>{violation}</li>{/each}</ul>
     {:else}
-      {@const cells = problem.cells ?? []}
+      {const cells = $derived(problem.cells ?? [])}
       <ul>{#each cells as { line, column, missing }, i (i)}<li>{t(missing ? 'batch.cell.missing' : 'batch.cell.invalid', { line, column })}</li>{/each}</ul>
       <Technical texts={problem.violations} open={cells.length < problem.violations.length} />
     {/if}

@@ -44,7 +44,7 @@
           <thead><tr><th>{t('action.at')}</th><th>{t('money.operation')}</th><th>{t('accounts.counterparty')}</th><th class="end">{t('payment.amount')}</th><th class="end">{t('accounts.balance')}</th></tr></thead>
           <tbody>
             {#each page.items as e, i (i)}
-              {@const payment = e.payment?.transactionId ?? paymentOf(e.reference)}
+              {const payment = $derived(e.payment?.transactionId ?? paymentOf(e.reference))}
               <tr>
                 <td class="soft whole"><Time at={e.at} absolute /></td>
                 <td>{named('operation', e.operation)}{e.grant ? ` (${e.grant})` : ''}{#if e.payment && e.payment.kind !== e.operation}{' '}<span class="soft">{named('kind', e.payment.kind)}</span>{/if}</td>

@@ -30,7 +30,7 @@
           <thead><tr><th>{t('accounts.account')}</th><th>{t('payment.state')}</th><th>{t('accounts.holder')}</th><th class="end">{t('accounts.balance')}</th><th class="end">{t('leg.held')}</th><th class="end">{t('accounts.available')}</th><th><span class="hidden">{t('actions')}</span></th></tr></thead>
           <tbody>
             {#each page.items as a (a.account)}
-              {@const toggle = a.status === 'OPEN' ? 'block' : 'unblock'}
+              {const toggle = $derived(a.status === 'OPEN' ? 'block' : 'unblock')}
               <tr>
                 <td class="mono wrap"><a href={to(`/accounts/${part(tenant)}/${part(a.account)}`)}>{a.account}</a></td>
                 <td><Badge kind="standing" value={a.status} /></td>

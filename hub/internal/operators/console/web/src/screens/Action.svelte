@@ -54,9 +54,9 @@
 
 <Answer of={record}>
   {#snippet children(a)}
-    {@const explanation = explain(a.state === 'WAITING' ? a.action : withoutForecasts(a.action))}
-    {@const approval = batch.data ? approveBatch(a, batch.data, leftOut) : { ...answer(a, true), evidence }}
-    {@const rowsLeftOut = [...a.action.leaveOut ?? [], ...a.approval?.leaveOut ?? []]}
+    {const explanation = $derived(explain(a.state === 'WAITING' ? a.action : withoutForecasts(a.action)))}
+    {const approval = $derived(batch.data ? approveBatch(a, batch.data, leftOut) : { ...answer(a, true), evidence })}
+    {const rowsLeftOut = $derived([...a.action.leaveOut ?? [], ...a.approval?.leaveOut ?? []])}
     <div class="stack">
       <header class="head">
         <div><p class="small"><a href={to('/actions')}>{t('actions')}</a></p><h1 tabindex="-1">{titleOf(a)}</h1><p class="row"><Badge kind="action" value={a.state} /></p></div>

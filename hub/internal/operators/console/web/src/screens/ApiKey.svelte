@@ -84,7 +84,7 @@
       <header><h2>{t(title)}</h2><a href={to('/payments', { createdBy, anyTenant: tenant, requests })}>{say('showAll')}</a></header>
       <Answer of={found} lines={1}>
         {#snippet children(page)}
-          {@const items = withoutListedRefunds(page?.items ?? [], requests ? lists[0].found.data?.items ?? [] : [])}
+          {const items = $derived(withoutListedRefunds(page?.items ?? [], requests ? lists[0].found.data?.items ?? [] : []))}
           {#if items.length}<TransferRows transfers={items} label={t(title)} />{:else if !page?.next}<p class="pad soft">{say('nothing')}</p>{/if}
           {#if page?.next}<p class="pad soft">{say('latest')}</p>{/if}
         {/snippet}

@@ -46,7 +46,7 @@
         {#if batch.status === 'HELD'}<Decide {batch} waiting={waiting.data ?? []} {leftOut} done={preview.again} />{/if}
         <dl class="card facts"><Facts {batch} /></dl>
         {#if batch.review}
-          {@const decision = request ? `/api/v1/actions/${request.id}/approve` : `${batches.at(id)}/approve`}
+          {const decision = $derived(request ? `/api/v1/actions/${request.id}/approve` : `${batches.at(id)}/approve`)}
           <HeldRows {batch} bind:view bind:leftOut requested={request?.leaveOut} mayChoose={request?.by !== me() && may('POST ' + decision, [batch.payerFsp])} />
         {/if}
       </div>

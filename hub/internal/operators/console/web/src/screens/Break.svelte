@@ -22,7 +22,7 @@
 
 <Answer of={found}>
   {#snippet children(c)}
-    {@const b = c.break}
+    {const b = $derived(c.break)}
     <div class="stack">
       <header class="head">
         <div>
@@ -48,7 +48,7 @@
           {:else}<p class="sum soft">{t('breaks.nothing')}</p>{/if}
         </section>
         <section class="card" aria-label={named('breaks.in', b.source)}><header><h2>{named('breaks.in', b.source)}</h2>{#if b.place && b.place !== 'books'}<span class="soft small">{place(b.place)}</span>{/if}</header>
-          <p class="sum" class:soft={!b.foundAmount}>{money(b.foundAmount, b.foundCurrency) || t('breaks.nothing')}</p>
+          <p class={['sum', { soft: !b.foundAmount }]}>{money(b.foundAmount, b.foundCurrency) || t('breaks.nothing')}</p>
           <dl class="facts">
             {#if !b.processInstanceKey}<dt>{t('money.reference')}</dt><dd class="mono wrap">{b.transactionId}</dd>{/if}
             {#if b.item}
@@ -67,7 +67,7 @@
             <dt>{t('run.tenant')}</dt><dd>{c.tenantId}</dd>
             <dt>{t('run.date')}</dt><dd><a href={to(`/days/${part(c.tenantId)}/${c.date}`)}>{c.date}</a></dd>
             <dt>{t('breaks.opened')}</dt><dd><a href={to('/reconciliations/' + part(c.reconciliationId))}><Time at={c.openedAt} /></a></dd>
-            <dt>{t('breaks.owner')}</dt><dd class="wrap" class:soft={!c.owner}>{c.owner || t('breaks.owner.none')}</dd>
+            <dt>{t('breaks.owner')}</dt><dd class={['wrap', { soft: !c.owner }]}>{c.owner || t('breaks.owner.none')}</dd>
             {#if c.closedAt}<dt>{named('case', c.state)}</dt><dd class="wrap">{#if c.state === 'CLEARED'}<a href={to('/reconciliations/' + part(c.closedBy ?? ''))}><Time at={c.closedAt} /></a>{:else}{c.closedBy}, <Time at={c.closedAt} />{/if}</dd>{/if}
           </dl>
         </section>

@@ -62,9 +62,12 @@
           </tr></thead>
           <tbody>
             {#each items as c (c.id)}
-              {@const b = c.break}
+              {const b = $derived(c.break)}
               <tr class="leads">
-                <td class="pick"><input type="checkbox" value={c.id} bind:group={picked} aria-label={t('breaks.select', { id: b.transactionId })} /></td>
+                <td class="pick">
+                  <input type="checkbox" aria-label={t('breaks.select', { id: b.transactionId })}
+                    bind:checked={() => picked.includes(c.id), on => { picked = on ? [...picked, c.id] : picked.filter(id => id !== c.id); }} />
+                </td>
                 <td><a data-lead href={to('/breaks/' + part(c.id))}>{named('break', b.kind)}</a>{#if c.state !== 'OPEN'}{' '}<Badge kind="case" value={c.state} />{/if}
                   <div class="soft small">{c.tenantId} · {c.date} · {place(b.place || b.source)}</div></td>
                 <td class="wrap wide">{b.item?.descriptionText ?? ''}<div class="mono small">{b.transactionId}</div></td>

@@ -35,7 +35,7 @@
           <a class="button" href="{path}/journal.csv?bom=true" download="{tenant}-{date}-journal.csv">{t('day.journal.csv')}</a>
           <a class="button" href="{path}/close.xlsx" download="{tenant}-{date}.xlsx">{t('day.xlsx')}</a>
           {#if d.pending}
-            {@const pending = d.pending}
+            {const pending = $derived(d.pending)}
             <ActButton act={answer(pending, false)} done={day.again}>{t('act.refuse')}</ActButton>
             <ActButton class="main" act={{ ...answer(pending, true), title: 'day.countersign.title', button: 'day.countersign' }} done={day.again}>{t('day.countersign')}</ActButton>
           {:else if !d.signature}<ActButton class="main" disabled={!!d.obstacle} act={signDay(d)} done={day.again}>{t('day.sign')}</ActButton>{/if}

@@ -17,7 +17,7 @@
       <p class="soft">{t('doctor.node', { node: d.nodeId })}</p>
       <section class="card findings" aria-label={t('doctor')}>
         {#each d.findings as f, i (i)}
-          <div class="finding" class:severe={f.level === 'error'}>
+          <div class={['finding', { severe: f.level === 'error' }]}>
             <p class="soft small">{t(`doctor.${f.level}`)}, <code>{f.check}</code></p>
             <p class="wrap"><strong><Said text={f.problem} /></strong></p>
             <p class="wrap"><Said text={f.fix} /></p>

@@ -63,7 +63,7 @@
     <div class="stack">
       <Volumes volumes={o.volumes} />
 
-      <div class:two={period !== '5m'}>
+      <div class={{ two: period !== '5m' }}>
         {#if period !== '5m'}<!-- The chart above then has shorter steps. -->
         <section class="card"><header><h2>{t('overview.rate')}</h2><span class="soft small">{t('overview.hour')}</span></header>
           <Bars bars={o.minutes.map(m => ({ time: clock(m.at).slice(0, 5), values: [m.started], title: count(m.started) }))} series={[{ name: t('overview.rate'), colour: 'var(--press)' }]}
@@ -83,7 +83,7 @@
         <div><dt>{t('overview.half')}</dt><dd>{o.latency.count ? duration(o.latency.p50) : '–'}</dd></div>
         <div><dt>{t('overview.slowest')}</dt><dd>{o.latency.count ? duration(o.latency.p99) : '–'}</dd></div>
         <div><dt>{t('overview.oldest')}</dt><dd>{#if o.oldestWaiting}<a href={to('/payments/' + encodeURIComponent(idOf(o.oldestWaiting)))}>{duration(Math.max(0, clockNow() - o.oldestWaiting.startedAt))}</a>{:else}–{/if}</dd></div>
-        <div><dt>{t('overview.behind')}</dt><dd class:wait={behind(o) > 5000}>{duration(behind(o))}</dd></div>
+        <div><dt>{t('overview.behind')}</dt><dd class={{ wait: behind(o) > 5000 }}>{duration(behind(o))}</dd></div>
       </dl>
     </div>
   {/snippet}

@@ -100,7 +100,7 @@
 <h1 tabindex="-1">{t('pay')}</h1>
 <div class="two">
   {#if payment}
-    {@const { id } = payment}
+    {const { id } = $derived(payment)}
     <section class="card" aria-label={say('result')} aria-live="polite">
       <header><h2>{say(quote ? 'check' : 'result')}</h2>{#if !quote}<Badge kind="payment" value={payment.state} />{/if}</header>
       <div class="stack pad">
@@ -117,7 +117,7 @@
           {#if quote}<dt>{say('total')}</dt><dd><strong>{money(quote.total.amount, quote.total.currency)}</strong></dd>{/if}
         </dl>
         {#if payment.failure}
-          {@const { code, party: side, message } = payment.failure}
+          {const { code, party: side, message } = $derived(payment.failure)}
           <div><p class="wrap wait">{reasonOf(code, { side: side && sides[side] })}</p><p>{adviceOf(code)}</p><Technical texts={[message]} /></div>
         {/if}
         {@render trouble()}

@@ -71,8 +71,8 @@
 
 <Answer of={payment} lines={14}>
   {#snippet children(x)}
-    {@const summary = x.details?.summary}
-    {@const isBack = isReturnOfPayout(x)}
+    {const summary = $derived(x.details?.summary)}
+    {const isBack = $derived(isReturnOfPayout(x))}
     <div class="stack">
       <header class="head">
         <div>
@@ -94,7 +94,7 @@
       {#if isImported(x)}
         <section class="why" aria-label={t('payment.why')}><p>{sentenceOf({ code: 'imported' })}</p><p>{nextStepOf({ code: 'imported' })}</p></section>
       {:else if open(x).length || summary?.reasonCode || (x.reason && ['ABORTED', 'REJECTED', 'IN_DOUBT'].includes(x.state))}
-        <section class="why" class:stuck={open(x).length} aria-label={t('payment.why')}>
+        <section class={['why', { stuck: open(x).length }]} aria-label={t('payment.why')}>
           <h2>{open(x).length ? t('payment.why.stuck') : t('payment.why')}</h2>
           {#each open(x) as i (i.incidentKey)}
             <p class="stop"><span class="wrap"><strong>{words(i.elementId)}</strong>: <Said text={i.errorMessage} /> <span class="soft">(<Time at={i.createdAt} />)</span></span><ActButton act={resolve(i)} done={payment.again}>{t('act.incident')}</ActButton></p>
@@ -124,7 +124,7 @@
             {#each ['payer', 'payee'] as const as side (side)}
               <dt>{t(isBack ? `legs.back.${side}` : `payment.${side}`)}</dt>
               <dd class="wrap">
-                {summary?.[`${side}Name`] ?? ''} <span class="soft" class:whole={isPhone(party(x[side]))}>{party(x[side])}</span>
+                {summary?.[`${side}Name`] ?? ''} <span class={['soft', { whole: isPhone(party(x[side])) }]}>{party(x[side])}</span>
                 {#if x.details?.[side].name && x.details[side].name !== nameOf(x, side)}<div class="soft">{t('suspense.typed')} “{x.details[side].name}”</div>{/if}
                 {#if side === 'payee' && summary?.holder}<div class="wait">{t('payment.holder', { name: summary.holder })}</div>{/if}
               </dd>

@@ -57,8 +57,8 @@
       {#if filtered}<button type="button" class="plain clear" onclick={() => go(to('/payments'))}>{t('payments.clear')}</button>{/if}
     </div>
     <button type="button" class="plain more" aria-expanded={more} onclick={() => { more = !more; }}>{t('payments.more')}</button>
-    <div class="fields" class:more>
-      {#each fields as f (f.name)}<label class={f.name}><span>{t(f.label, { zone: zone(new Date()) })}</span><input type={f.type ?? 'text'} value={given(f.name)} list={f.name === 'error' ? 'reasons' : undefined} class:unset={f.type && !given(f.name)} autocomplete="off" spellcheck="false" oninput={e => narrow(f.name, e.currentTarget.value)} /></label>{/each}
+    <div class={['fields', { more }]}>
+      {#each fields as f (f.name)}<label class={f.name}><span>{t(f.label, { zone: zone(new Date()) })}</span><input type={f.type ?? 'text'} value={given(f.name)} list={f.name === 'error' ? 'reasons' : undefined} class={{ unset: f.type && !given(f.name) }} autocomplete="off" spellcheck="false" oninput={e => narrow(f.name, e.currentTarget.value)} /></label>{/each}
     </div>
     <datalist id="reasons">{#each reasonTexts() as text (text)}<option value={text}></option>{/each}</datalist>
   </form>

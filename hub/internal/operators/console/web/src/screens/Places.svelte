@@ -44,7 +44,7 @@
         </thead>
         <tbody>
           {#each page.items as p (placeName(p))}
-            {@const r = railOf(p)}
+            {const r = $derived(railOf(p))}
             <tr>
               <td class="name wrap"><span class="mono">{placeName(p)}</span><div class="soft small">{t(p.rail ? 'rail.name' : 'places.system')}, {p.kind}</div></td>
               <td class="wide wrap state">

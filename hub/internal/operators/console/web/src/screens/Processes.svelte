@@ -39,8 +39,8 @@
 <div class="row"><h1 tabindex="-1">{t('processes')}</h1><input type="search" bind:value={wanted} placeholder={t('processes.filter')} aria-label={t('processes.filter')} /><Deploy done={list.again} /></div>
 <Answer of={list}>
   {#snippet children(page)}
-    {@const all = page.items.filter(d => fits(`${stepName(d.name ?? '')} ${d.processDefinitionId}`)).sort((a, b) => b.incidents - a.incidents || b.active - a.active || a.processDefinitionId.localeCompare(b.processDefinitionId))}
-    {@const internal = all.filter(d => internalFlows.has(d.processDefinitionId))}
+    {const all = $derived(page.items.filter(d => fits(`${stepName(d.name ?? '')} ${d.processDefinitionId}`)).sort((a, b) => b.incidents - a.incidents || b.active - a.active || a.processDefinitionId.localeCompare(b.processDefinitionId)))}
+    {const internal = $derived(all.filter(d => internalFlows.has(d.processDefinitionId)))}
     <div class="stack">
       <section class="card"><header><h2>{t('processes.business')}</h2></header>{@render table(all.filter(d => !internal.includes(d)), t('processes.business'))}</section>
       {#if internal.length}

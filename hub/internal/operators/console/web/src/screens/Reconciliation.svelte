@@ -57,7 +57,7 @@
         {#if r.result.uncovered}<p class="card pad">{t('rows.uncovered', { n: r.result.uncovered })}</p>{/if}
         {#if r.result.carried || r.result.cleared}<p class="card pad">{t('run.carried', { payments: count(r.result.carried ?? 0), breaks: count(r.result.cleared ?? 0) })}</p>{/if}
         {#if r.result.statement}
-          {@const s = r.result.statement}
+          {const s = $derived(r.result.statement)}
           <section class="card">
             <header><h2>{t('run.rows', { n: s.rows })}</h2><span class="soft small">{[named('format', s.format), ...s.layout ? [s.layout] : [], ...s.places.map(place)].join(' · ')}</span></header>
             <div class="pad"><StatementRows statement={s} /></div>

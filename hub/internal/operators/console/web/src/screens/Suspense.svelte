@@ -35,10 +35,10 @@
           </thead>
           <tbody>
             {#each page.items as x (x.processInstanceKey)}
-              {@const request = requestFor(x.transactionId)}
-              {@const arrival = x.details?.legs?.find(l => l.id === 'payer')}
+              {const request = $derived(requestFor(x.transactionId))}
+              {const arrival = $derived(x.details?.legs?.find(l => l.id === 'payer'))}
               <tr>
-                <td class="wide wrap"><strong>{x.details?.summary?.payerName ?? ''}</strong> <span class="soft" class:whole={isPhone(party(x.payer))}>{party(x.payer)}</span></td>
+                <td class="wide wrap"><strong>{x.details?.summary?.payerName ?? ''}</strong> <span class={['soft', { whole: isPhone(party(x.payer)) }]}>{party(x.payer)}</span></td>
                 <td class="wide wrap">
                   <span class="mono">{x.details?.summary?.receipt ?? ''}</span>
                   <span class="soft small">{x.payeeTenantId}{arrival?.rail ? `/${arrival.rail}` : ''}</span>

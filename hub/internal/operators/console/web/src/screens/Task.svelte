@@ -58,7 +58,7 @@
 
 <Answer of={task}>
   {#snippet children(x)}
-    {@const isWorkable = x.state === 'CREATED' && may(`POST /v2/user-tasks/${id}/completion`)}
+    {const isWorkable = $derived(x.state === 'CREATED' && may(`POST /v2/user-tasks/${id}/completion`))}
     <div class="stack">
       <header class="head">
         <div>

@@ -31,7 +31,7 @@
           <thead><tr><th>{t('payment.state')}</th><th>{t('task')}</th><th class="end">{t('payment.amount')}</th><th>{t('payment')}</th><th>{t('task.assignee')}</th><th class="end">{t('task.priority')}</th><th class="end">{t('task.due')}</th><th class="end">{t('task.created')}</th></tr></thead>
           <tbody>
             {#each found.items as task (task.userTaskKey)}
-              {@const candidates = [...task.candidateGroups, ...task.candidateUsers].join(', ')}
+              {const candidates = $derived([...task.candidateGroups, ...task.candidateUsers].join(', '))}
               <tr class="leads">
                 <td><Badge kind="task" value={task.state} /></td>
                 <td class="name"><a data-lead class="cut" href={to('/tasks/' + part(task.userTaskKey))}>{task.name || words(task.elementId)}</a><span class="soft small cut">{task.processName || task.processDefinitionId}</span></td>

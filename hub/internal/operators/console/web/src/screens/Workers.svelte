@@ -27,12 +27,12 @@
         <table class="folds" aria-label={t('workers')}>
           <thead><tr><th>{t('worker.type')}</th><th>{t('worker.who')}</th><th class="end">{t('worker.open')}</th><th class="end">{t('worker.leased')}</th><th class="end">{t('worker.failed')}</th><th class="end">{t('worker.oldest')}</th></tr></thead>
           <tbody>{#each order(page.items) as j, n (n)}
-            <tr class:alone={alone(j)}>
+            <tr class={{ alone: alone(j) }}>
               <td class="mono wide wrap">{j.type}</td>
               <td class="wide">{#if alone(j)}<strong class="bad">{t('worker.none')}</strong> <span class="soft small">{t('worker.none.more')}</span>{:else}{#each j.workers.slice(0, 4) as w, i (i)}{i ? ', ' : ''}<span class="wrap">{w.name || t('worker.unnamed')}</span> <span class="soft small"><Time at={w.lastSeen} /></span>{/each}{#if j.workers.length > 4}<span class="soft"> +{j.workers.length - 4}</span>{/if}{/if}</td>
               <td class="end"><span class="fold">{t('worker.open')}</span>{count(j.open)}</td>
               <td class="end"><span class="fold">{t('worker.leased')}</span>{count(j.leased)}</td>
-              <td class="end" class:bad={j.failed > 0}><span class="fold">{t('worker.failed')}</span>{count(j.failed)}</td>
+              <td class={['end', { bad: j.failed > 0 }]}><span class="fold">{t('worker.failed')}</span>{count(j.failed)}</td>
               <td class="end soft">{#if j.oldestAt}<Time at={j.oldestAt} />{/if}</td>
             </tr>
           {/each}</tbody>

@@ -13,7 +13,7 @@
   <ul>
     {#if work.unreadable?.length}<li class="wait">{t('work.unreadable', { kinds: work.unreadable.map(kind => named('work', kind)).join(', ') })}</li>{/if}
     {#each work.items as { id, transactionId } (id)}
-      {@const [kind, ...name] = id.split(':')}
+      {const [kind, ...name] = $derived(id.split(':'))}
       <li class="wrap">{named('work', kind)}
         {#if transactionId}<a class="mono" href={to('/payments/' + part(transactionId))}>{transactionId}</a>{:else}<span class="mono soft">{name.join(':')}</span>{/if}
       </li>

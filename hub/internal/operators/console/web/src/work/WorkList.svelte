@@ -46,9 +46,9 @@
 </script>
 
 {#snippet choice(item: WorkItem, offer: Offer)}
-  {@const page = pageOf(item)}
-  {#if page && needsItsPage(item, offer)}<a class="button" class:main={offer.main} href={page}>{labelOf(item, offer)}…</a>
-  {:else}<button type="button" class:main={offer.main} onclick={() => take(item, offer)}>{labelOf(item, offer)}</button>{/if}
+  {const page = $derived(pageOf(item))}
+  {#if page && needsItsPage(item, offer)}<a class={['button', { main: offer.main }]} href={page}>{labelOf(item, offer)}…</a>
+  {:else}<button type="button" class={{ main: offer.main }} onclick={() => take(item, offer)}>{labelOf(item, offer)}</button>{/if}
 {/snippet}
 
 <section class="card" aria-label={t('needs')}>
@@ -67,7 +67,7 @@
       {#if items.length}
         <ul>
           {#each items as item (item.id)}
-            {@const page = pageOf(item)}
+            {const page = $derived(pageOf(item))}
             <li>
               <div class="what wrap">
                 <ItemText {item} {page} />
@@ -77,8 +77,8 @@
               </div>
               <strong class="wrap">{amountsOf(item)}</strong>
               {#if item.offers.length}
-                {@const main = item.offers.find(o => o.main)}
-                {@const others = item.offers.filter(o => o !== main)}
+                {const main = $derived(item.offers.find(o => o.main))}
+                {const others = $derived(item.offers.filter(o => o !== main))}
                 <div class="row small">
                   {#if main}{@render choice(item, main)}{/if}
                   {#if item.offers.length === 1 && !main}{@render choice(item, others[0])}
