@@ -12,21 +12,14 @@ import (
 	"github.com/payhub/payhub/internal/testkit"
 )
 
-// The oldest versions are the lowest in pyproject.toml, and the Jackson of Spring Boot 3.5.0. The other dependencies are pinned.
+// These are the lowest versions in pyproject.toml, and the Jackson of Spring Boot 3.5.0. TestClientLibraries has the newest.
 func TestClientLibrariesWithOtherDependencies(t *testing.T) {
 	testkit.Torture(t)
-	t.Run("oldest", func(t *testing.T) {
-		testClientLibraries(t, []clientLanguage{
-			{"java", "Shop.java", func(p project) (_, _ []string) { return buildJavaClientWith(p, "2.19.0") }},
-			{"python", "shop.py", func(p project) (_, _ []string) {
-				return buildPythonClientWith(p, "httpx==0.28.0 pydantic==2.11.0 standardwebhooks==1.4.2")
-			}},
-		})
-	})
-	t.Run("newest", func(t *testing.T) { // pip chooses the newest in TestClientLibraries.
-		testClientLibraries(t, []clientLanguage{
-			{"java", "Shop.java", func(p project) (_, _ []string) { return buildJavaClientWith(p, "2.23.0") }},
-		})
+	testClientLibraries(t, []clientLanguage{
+		{"java", "Shop.java", func(p project) (_, _ []string) { return buildJavaClientWith(p, "2.19.0") }},
+		{"python", "shop.py", func(p project) (_, _ []string) {
+			return buildPythonClientWith(p, "httpx==0.28.0 pydantic==2.14.0 standardwebhooks==1.4.2")
+		}},
 	})
 }
 

@@ -138,7 +138,7 @@ func buildGoClient(p project) (shop, driver []string) {
 }
 
 // builtJackson is the version in the library's POM. A host program's parent POM may replace it.
-const builtJackson = "2.21.0"
+const builtJackson = "2.23.1"
 
 func buildJavaClient(p project) (shop, driver []string) { return buildJavaClientWith(p, builtJackson) }
 
@@ -185,8 +185,10 @@ func buildTypeScriptClient(p project) (shop, driver []string) {
 		sed 's/payhub-client/shop/' %[1]s/package.json >package.json
 		npm install --no-audit --no-fund --ignore-scripts --prefer-offline ./packages/*.tgz && node_modules/.bin/tsc`, library))
 	p.lintTypeScript("driver.ts", "src/*.ts")
+	// A host program may resolve modules without "exports". The linters' TypeScript 6 is the last that can.
 	p.must("sh", "-ec", `mkdir common && cd common && echo {} >package.json
 		echo "import { Client } from 'payhub-client'; new Client({ url: '' });" >old.ts
-		../node_modules/.bin/tsc --module commonjs --skipLibCheck old.ts && node old.js`)
+		"$0"/.bin/tsc --ignoreConfig --module commonjs --moduleResolution node10 --ignoreDeprecations 6.0 --types node --skipLibCheck old.ts
+		node old.js`, nodeModules(p.T))
 	return []string{"node", "dist/shop.js"}, []string{"node", "dist/driver.js"}
 }

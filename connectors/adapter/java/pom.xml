@@ -4,7 +4,7 @@
   <parent>
     <groupId>org.springframework.boot</groupId>
     <artifactId>spring-boot-starter-parent</artifactId>
-    <version>4.2.0</version>
+    <version>4.2.1</version>
     <relativePath/>
   </parent>
   <groupId>payhub</groupId>
@@ -14,6 +14,7 @@
   <description>Write payhub adapters for rails and account systems in Java</description>
 
   <properties>
+    <java.version>25</java.version>
     <contract.rail>${project.basedir}/../../rail/http/openapi.yaml</contract.rail>
     <contract.ams>${project.basedir}/../../../adapters/ams/http/openapi.yaml</contract.ams>
   </properties>

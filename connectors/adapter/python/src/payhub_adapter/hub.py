@@ -18,7 +18,7 @@ class Hub:
         self._headers = {"Authorization": f"Bearer {key}"}
 
     @classmethod
-    def from_environment(cls) -> "Hub":
+    def from_environment(cls) -> Hub:
         """Returns the client that the variables HUB_* describe."""
         values = variables("HUB_URL", "HUB_TENANT", "HUB_RAIL", "HUB_KEY")
         if not values:

@@ -3,12 +3,9 @@
 from collections.abc import Callable, Iterable
 from datetime import datetime
 from decimal import Decimal
-from typing import TypeVar
 
 from .errors import UnknownOutcomeError, explain
 from .rail_types import Amount, Push, Result, SubmissionResult
-
-Row = TypeVar("Row")
 
 
 def money(amount: str | int | Decimal, currency: str) -> Amount:
@@ -70,7 +67,7 @@ def member(reference: str | None, result: Result) -> Push:
     return Push(reference=reference, **dict(result))
 
 
-def members(rows: Iterable[Row], reference: Callable[[Row], str], result: Callable[[Row], Result]) -> list[Push]:
+def members[Row](rows: Iterable[Row], reference: Callable[[Row], str], result: Callable[[Row], Result]) -> list[Push]:
     """Maps a provider's rows. If `result` fails for a row, that member is pending and the others keep their results."""
     listed = []
     for row in rows:

@@ -4,14 +4,11 @@ import io
 import json
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from typing import IO, Any, Self, TypeVar
+from typing import IO, Any, Self
 from urllib.parse import quote
 
 from .events import move_data
 from .message import Message
-
-T = TypeVar("T")
-M = TypeVar("M", bound=Message)
 
 
 @dataclass(frozen=True)
@@ -33,7 +30,7 @@ class Call:
         return replace(self, query={**self.query, "after": page["next"]})
 
 
-Parser = Callable[[Call, bytes], T]
+type Parser[T] = Callable[[Call, bytes], T]
 
 
 def path_of(*segments: str) -> str:
@@ -51,7 +48,7 @@ def fields(call: Call, content: bytes) -> dict[str, Any]:
     return value
 
 
-def message(model: type[M]) -> Parser[M]:
+def message[M: Message](model: type[M]) -> Parser[M]:
     """Returns the parser of a type."""
 
     def parse(call: Call, content: bytes) -> M:

@@ -4,18 +4,17 @@ import asyncio
 import os
 import time
 from collections.abc import AsyncIterator, Iterator, Mapping
-from typing import Any, Generic, Self, TypeVar
+from typing import Any, Self
 from urllib.parse import urlencode
 
 import httpx
 
-from .call import Call, M, Parser, T, fields
+from .call import Call, Parser, fields
+from .message import Message
 from .retry import Attempts
 
-H = TypeVar("H", httpx.Client, httpx.AsyncClient)
 
-
-class _Settings(Generic[H]):
+class _Settings[H: (httpx.Client, httpx.AsyncClient)]:
     _http_type: type[H]
 
     def __init__(
@@ -72,7 +71,7 @@ class Transport(_Settings[httpx.Client]):
         """Calls any JSON route with retries, and returns the response's object."""
         return self._send(Call(method, path, idempotency_key, body=body), _any_object)
 
-    def _send(self, call: Call, parse: Parser[T]) -> T:
+    def _send[T](self, call: Call, parse: Parser[T]) -> T:
         request, attempts = self._build(call), Attempts(call, self._max_attempts)
         while True:
             try:
@@ -85,10 +84,10 @@ class Transport(_Settings[httpx.Client]):
             yield (page := self._send(call, fields))
             call = call.after(page)
 
-    def _pages(self, call: Call, model: type[M]) -> Iterator[M]:
+    def _pages[M: Message](self, call: Call, model: type[M]) -> Iterator[M]:
         return (model.model_validate(page) for page in self._objects(call))
 
-    def _items(self, call: Call, model: type[M]) -> Iterator[M]:
+    def _items[M: Message](self, call: Call, model: type[M]) -> Iterator[M]:
         return (model.model_validate(item) for page in self._objects(call) for item in page["items"])
 
 
@@ -110,7 +109,7 @@ class AsyncTransport(_Settings[httpx.AsyncClient]):
         """Calls any JSON route with retries, and returns the response's object."""
         return await self._send(Call(method, path, idempotency_key, body=body), _any_object)
 
-    async def _send(self, call: Call, parse: Parser[T]) -> T:
+    async def _send[T](self, call: Call, parse: Parser[T]) -> T:
         request, attempts = self._build(call), Attempts(call, self._max_attempts)
         while True:
             try:
@@ -123,8 +122,8 @@ class AsyncTransport(_Settings[httpx.AsyncClient]):
             yield (page := await self._send(call, fields))
             call = call.after(page)
 
-    def _pages(self, call: Call, model: type[M]) -> AsyncIterator[M]:
+    def _pages[M: Message](self, call: Call, model: type[M]) -> AsyncIterator[M]:
         return (model.model_validate(page) async for page in self._objects(call))
 
-    def _items(self, call: Call, model: type[M]) -> AsyncIterator[M]:
+    def _items[M: Message](self, call: Call, model: type[M]) -> AsyncIterator[M]:
         return (model.model_validate(item) async for page in self._objects(call) for item in page["items"])

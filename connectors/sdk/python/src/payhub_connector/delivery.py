@@ -6,14 +6,14 @@ import json
 import re
 from collections.abc import Awaitable, Callable, Iterable, Mapping
 from decimal import Decimal
-from typing import Any, Generic
+from typing import Any
 
 from pydantic import AliasChoices, AliasPath, BaseModel, ValidationError
 from pyzeebe.proto.gateway_pb2 import ActivatedJob
 
-from .handler import Handler, In, Job
+from .handler import Handler, Job
 from .once import SENT, Lease, send_once
-from .outcomes import Done, Fatal, NotSent, Out, Outcome, Rejected, Unknown
+from .outcomes import Done, Fatal, NotSent, Outcome, Rejected, Unknown
 from .secrets import AmbiguousReferenceError, MissingSecretError, Secrets, SecretStoreError
 
 MARKER = "payhubAttempt"
@@ -44,7 +44,7 @@ def _declared_names(model: type[BaseModel]) -> list[str] | None:
     return [alias if isinstance(alias, str) else name for name, alias in aliases]
 
 
-class Delivery(Generic[In, Out]):
+class Delivery[In: BaseModel, Out: BaseModel]:
     """Applies the connector protocol's rules to a handler."""
 
     def __init__(self, handler: Handler[In, Out], raw: ActivatedJob, secrets: Secrets, timeout: float) -> None:

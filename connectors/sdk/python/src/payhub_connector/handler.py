@@ -2,17 +2,14 @@
 
 from collections.abc import Awaitable, Callable, Collection, Mapping
 from dataclasses import KW_ONLY, dataclass, field
-from typing import Generic, TypeVar
 
 from pydantic import BaseModel
 
-from .outcomes import Out, Outcome
-
-In = TypeVar("In", bound=BaseModel)
+from .outcomes import Outcome
 
 
 @dataclass(frozen=True)
-class Job(Generic[In]):
+class Job[In: BaseModel]:
     """One delivery of a job, with validated input and resolved secrets."""
 
     input: In = field(repr=False)
@@ -28,7 +25,7 @@ class Job(Generic[In]):
 
 
 @dataclass(frozen=True)
-class Handler(Generic[In, Out]):
+class Handler[In: BaseModel, Out: BaseModel]:
     """Serves one job type. A job can be delivered twice, so its target deduplicates, or it is `at_most_once`."""
 
     job_type: str

@@ -6,8 +6,9 @@ from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
 
 import grpc
+from pydantic import BaseModel
 
-from .outcomes import Fatal, NotSent, Out, Outcome, Unknown
+from .outcomes import Fatal, NotSent, Outcome, Unknown
 
 SENT = "payhubSent"
 _HINT = f"If it was not, set the task's variable {SENT} to false, and resolve the incident"
@@ -23,7 +24,9 @@ class Lease:
     """The earliest time.monotonic() at which another worker can get the job."""
 
 
-async def send_once(was_sent: bool, lease: Lease, execute: Callable[[], Awaitable[Outcome[Out]]]) -> Outcome[Out]:
+async def send_once[Out: BaseModel](
+    was_sent: bool, lease: Lease, execute: Callable[[], Awaitable[Outcome[Out]]]
+) -> Outcome[Out]:
     """Mark the job, and then send. Every later delivery sees a mark that was stored during the lease."""
     if was_sent:
         return Fatal(f"an earlier request may have been executed. {_HINT}")

@@ -2,15 +2,12 @@
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field
-from typing import Generic, TypeAlias, TypeVar
 
 from pydantic import BaseModel
 
-Out = TypeVar("Out", bound=BaseModel)
-
 
 @dataclass(frozen=True)
-class Done(Generic[Out]):
+class Done[Out: BaseModel]:
     """The request was executed. The fields of `output` become process variables."""
 
     output: Out
@@ -50,4 +47,4 @@ class Fatal:
     message: str
 
 
-Outcome: TypeAlias = Done[Out] | Rejected | NotSent | Unknown | Fatal
+type Outcome[Out: BaseModel] = Done[Out] | Rejected | NotSent | Unknown | Fatal

@@ -9,10 +9,9 @@ import re
 from collections.abc import Awaitable, Callable, Iterable
 from itertools import pairwise
 from pathlib import Path
-from typing import TypeAlias
 from urllib.parse import quote, quote_plus
 
-SecretProvider: TypeAlias = Callable[[str], Awaitable[str | None]]
+type SecretProvider = Callable[[str], Awaitable[str | None]]
 """Returns a secret by name, or None if there is none. It raises if the store is unreachable."""
 
 _NAME = r"([A-Za-z0-9_][A-Za-z0-9_.-]*)"

@@ -21,7 +21,7 @@ class Settings:
     """Concurrent jobs per handler."""
 
     @classmethod
-    def from_environment(cls) -> "Settings":
+    def from_environment(cls) -> Settings:
         """Read `TARGET_URL`, `CALL_TIMEOUT_MS`, `LEASE_MS` and `RETRY_BACKOFF_MS`."""
         return cls(
             target_url=os.environ.get("TARGET_URL", ""),

@@ -113,7 +113,7 @@ class Worker:
         try:
             try:
                 delivery = Delivery(handler, raw, self._secrets, 4 * self._settings.call_timeout)
-            except (ArithmeticError, RecursionError, ValueError):
+            except ArithmeticError, RecursionError, ValueError:
                 request = pb.FailJobRequest(
                     jobKey=raw.key, errorMessage="the variables exceed the JSON parser's limits"
                 )

@@ -22,22 +22,21 @@ record Reporter(CamundaClient client, Settings settings, Secrets secrets) {
   void report(Delivery<?, ?> delivery, Outcome<?> outcome) throws InterruptedException {
     long key = delivery.raw.getKey();
     try {
-      if (outcome instanceof Outcome.Done<?> done) {
-        send(client.newCompleteCommand(key).variables(json(done.output())));
-      } else if (outcome instanceof Outcome.Rejected<?> rejected) {
-        delivery.log("Rejected: " + rejected.message());
-        send(
-            client
-                .newThrowErrorCommand(key)
-                .errorCode(secrets.redact(rejected.code()))
-                .errorMessage(secrets.redact(rejected.message()))
-                .variables(json(rejected.variables())));
-      } else if (outcome instanceof Outcome.NotSent<?> notSent) {
-        fail(delivery, outcome, notSent.message());
-      } else if (outcome instanceof Outcome.Unknown<?> unknown) {
-        fail(delivery, outcome, unknown.message());
-      } else if (outcome instanceof Outcome.Fatal<?> fatal) {
-        fail(delivery, outcome, fatal.message());
+      switch (outcome) {
+        case Outcome.Done<?> done ->
+            send(client.newCompleteCommand(key).variables(json(done.output())));
+        case Outcome.Rejected<?> rejected -> {
+          delivery.log("Rejected: " + rejected.message());
+          send(
+              client
+                  .newThrowErrorCommand(key)
+                  .errorCode(secrets.redact(rejected.code()))
+                  .errorMessage(secrets.redact(rejected.message()))
+                  .variables(json(rejected.variables())));
+        }
+        case Outcome.NotSent<?> notSent -> fail(delivery, outcome, notSent.message());
+        case Outcome.Unknown<?> unknown -> fail(delivery, outcome, unknown.message());
+        case Outcome.Fatal<?> fatal -> fail(delivery, outcome, fatal.message());
       }
     } catch (IllegalArgumentException e) {
       delivery.unresolved = true;

@@ -20,7 +20,7 @@ public record Settings(Environment environment) {
     List<String> missing = Stream.of(names).filter(name -> get(name).isEmpty()).toList();
     if (!missing.isEmpty() && missing.size() < names.length) {
       throw new IllegalStateException(
-          missing.get(0) + " is not set, and " + String.join(", ", names) + " go together");
+          missing.getFirst() + " is not set, and " + String.join(", ", names) + " go together");
     }
     return missing.isEmpty();
   }
