@@ -158,10 +158,11 @@ func buildJavaClientWith(p project, jackson string) (shop, driver []string) {
 	classes := "classes:" + library + ".jar:" + dependencies + "/*"
 	p.add("client/Driver.java")
 	p.must("env", quickJVM, "javac", "-Xlint:all,-path", "-Werror", "-cp", classes, "-d", "classes", "Driver.java", "Shop.java")
-	p.must("sh", "-ec", "mkdir linted && cp -r Driver.java "+executable.Root()+"/connectors/client/java/src linted")
+	p.must("install", "-D", "Driver.java", "linted/driver/Driver.java")
+	p.must("cp", "-r", executable.Root()+"/connectors/client/java/src", "linted")
 	p.must("rm", "linted/src/main/java/payhub/client/Routes.java") // It is generated.
 	p.lint("env", quickJVM, "mvn", "-q", "-B", "-f", p.tests+"/java/pom.xml", "-Dsources="+p.dir+"/linted", "checkstyle:check")
-	return []string{"env", quickJVM, "java", "-cp", classes, "Shop"}, []string{"env", quickJVM, "java", "-cp", classes, "Driver"}
+	return []string{"env", quickJVM, "java", "-cp", classes, "Shop"}, []string{"env", quickJVM, "java", "-cp", classes, "driver.Driver"}
 }
 
 func buildPythonClient(p project) (shop, driver []string) { return buildPythonClientWith(p, "") }

@@ -121,8 +121,8 @@ func (p project) lintTypeScript(sources ...string) {
 // javaProbe uses the jars that the project's build has collected. That build compiles with -Xlint:all -Werror too.
 func javaProbe(p project) []string {
 	const jars = "connector/target/lib/*"
-	p.add("java/Probe.java")
-	p.must("env", quickJVM, "javac", "-Xlint:all", "-Werror", "-encoding", "UTF-8", "-cp", jars, "-d", "probe", "Probe.java")
+	p.must("install", "-D", p.tests+"/java/Probe.java", "probe/Probe.java")
+	p.must("env", quickJVM, "javac", "-Xlint:all", "-Werror", "-cp", jars, "-d", "classes", "probe/Probe.java")
 	p.lint("env", quickJVM, "mvn", "-q", "-B", "-f", p.tests+"/java/pom.xml", "-Dsources="+p.dir, "checkstyle:check")
-	return []string{"env", quickJVM, "java", "-cp", "probe:" + jars, "Probe"}
+	return []string{"env", quickJVM, "java", "-cp", "classes:" + jars, "probe.Probe"}
 }

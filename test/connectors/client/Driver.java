@@ -1,3 +1,5 @@
+package driver;
+
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.standardwebhooks.exceptions.WebhookVerificationException;
 import java.io.ByteArrayInputStream;

@@ -72,7 +72,7 @@ export class Transport {
 
   /** Only a feed has `hasMore`, and then always a `next`. */
   protected async *pages<T>(call: Call): AsyncGenerator<T> {
-    for (let { query } = call; ; ) {
+    for (let { query } = call; ;) {
       const page = await this.call<{ next?: string; hasMore?: boolean }>({ ...call, query });
       const { next, hasMore = true } = page;
       yield page as T;
