@@ -6,13 +6,10 @@ import sys
 import time
 from collections.abc import Callable
 from pathlib import Path
-from typing import TypeVar
 
 from camunda_orchestration_sdk import CamundaAsyncClient, CamundaClient, WorkerConfig, errors
 from camunda_orchestration_sdk import models as m
 from camunda_orchestration_sdk.runtime.eventual import ConsistencyOptions
-
-T = TypeVar("T")
 
 ADDRESS = {"CAMUNDA_REST_ADDRESS": sys.argv[1]}
 # Queries lag behind the log. With these options a search waits for its first item, so that an item is always parsed.
@@ -27,7 +24,7 @@ def expect(got: object, want: object) -> None:
         raise AssertionError(f"got {got!r}, want {want!r}")
 
 
-def body(model: type[T], **fields: object) -> T:
+def body[T](model: type[T], **fields: object) -> T:
     """Build a request from the fields of its JSON."""
     return model.from_dict(fields)
 
