@@ -2,6 +2,7 @@ package payhub.connector;
 
 import io.camunda.client.CamundaClient;
 import io.camunda.client.CamundaClientBuilder;
+import io.camunda.client.CredentialsProvider;
 import java.net.URI;
 import java.time.Duration;
 
@@ -36,8 +37,8 @@ public record Settings(
   }
 
   /**
-   * Returns a builder for ZEEBE_ADDRESS and PAYHUB_TOKEN. The client reads its OAuth and TLS
-   * variables itself. A builder cannot be given a client certificate.
+   * Returns a builder for PAYHUB_TOKEN and the ZEEBE_ variables. The client reads only its CAMUNDA_
+   * ones itself. A builder cannot be given a client certificate.
    */
   public static CamundaClientBuilder clientBuilder() {
     String token = env("PAYHUB_TOKEN", "");
@@ -53,8 +54,22 @@ public record Settings(
             || isSet("CA_CERTIFICATE_PATH")
             || "false".equals(env("ZEEBE_INSECURE_CONNECTION", ""));
     String address = (tls ? "https://" : "http://") + env("ZEEBE_ADDRESS", "127.0.0.1:26500");
+    URI gateway = URI.create(env("ZEEBE_GRPC_ADDRESS", address));
     CamundaClientBuilder builder =
-        CamundaClient.newClientBuilder().grpcAddress(URI.create(address)).preferRestOverGrpc(false);
+        CamundaClient.newClientBuilder()
+            .grpcAddress(gateway)
+            .preferRestOverGrpc(false)
+            .caCertificatePath(zeebe("CA_CERTIFICATE_PATH", null));
+    if (oauth) {
+      return builder.credentialsProvider(
+          CredentialsProvider.newCredentialsProviderBuilder()
+              .clientId(zeebe("CLIENT_ID", null))
+              .clientSecret(zeebe("CLIENT_SECRET", null))
+              .authorizationServerUrl(zeebe("AUTHORIZATION_SERVER_URL", null))
+              .audience(zeebe("TOKEN_AUDIENCE", gateway.getHost()))
+              .scope(zeebe("TOKEN_SCOPE", null))
+              .build());
+    }
     return token.isEmpty() ? builder : builder.credentialsProvider(Credentials.bearer(token));
   }
 
@@ -64,7 +79,11 @@ public record Settings(
   }
 
   private static boolean isSet(String name) {
-    return !env("ZEEBE_" + name, env("CAMUNDA_" + name, "")).isEmpty();
+    return zeebe(name, null) != null;
+  }
+
+  private static String zeebe(String name, String fallback) {
+    return env("ZEEBE_" + name, env("CAMUNDA_" + name, fallback));
   }
 
   private static Duration millis(String name, String fallback) {
