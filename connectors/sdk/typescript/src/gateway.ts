@@ -1,4 +1,21 @@
+import { isIP } from 'node:net';
+import nodeTls, { type ConnectionOptions, type TLSSocket } from 'node:tls';
+
 import { Zeebe } from '@camunda8/sdk';
+
+/**
+ * grpc-js sends even an IP address as the TLS server name, for which Node.js throws, and the client has no option
+ * against it. This changes only such calls. The certificate is still checked against their host, that address.
+ */
+function allowTlsToAddresses(): void {
+  const original = nodeTls.connect as (...values: unknown[]) => TLSSocket;
+  nodeTls.connect = (first: unknown, ...rest: unknown[]) => {
+    const { host = '', servername } = (first ?? {}) as ConnectionOptions;
+    const isRejected = servername === host && isIP(host) !== 0;
+    return original(isRejected ? { ...(first as object), servername: undefined } : first, ...rest);
+  };
+}
+allowTlsToAddresses();
 
 /** Returns a client as the `ZEEBE_*` and `PAYHUB_*` variables describe it. It also reads its own `CAMUNDA_*` ones. */
 export function connect(): Zeebe.ZeebeGrpcClient {
