@@ -1,7 +1,7 @@
 // A manual review: the task list, claiming, and the form.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { open } from './browser.mjs';
+import { offences, open } from './browser.mjs';
 import { call, eventually, payhub } from './hub.mjs';
 
 const party = partyIdentifier => ({ partyIdType: 'MSISDN', partyIdentifier });
@@ -19,7 +19,7 @@ export function tasks() {
       processDefinitionId: 'manual-review',
       variables: { ...reviewed, payment: { transactionId: '<img src=x onerror=alert(1)>', tenantId: 'greenbank', payeeTenantId: 'bluebank', amount: { amount: '250.00', currency: 'USD' } } },
     });
-    const s = await open('/tasks', { name: 'amina' });
+    const s = await open('/tasks', { name: 'amina', dark: true });
     await s.page.getByRole('row', { name: /250\.00 USD 27710000001 → 27710000002 Transfer/ }).waitFor();
     await s.page.getByRole('link', { name: /^Tasks ?1$/ }).waitFor();
     await s.page.getByRole('link', { name: 'Review large payment' }).click();
@@ -27,6 +27,7 @@ export function tasks() {
     assert.ok(await s.page.getByRole('button', { name: 'Complete' }).isDisabled());
     await s.page.getByRole('button', { name: 'Claim' }).click();
     await s.page.getByLabel('Comment').fill('unknown payee');
+    assert.deepEqual(await offences(s.page), []);
     await s.page.getByRole('button', { name: 'Complete' }).click();
     await s.page.getByText('Completed', { exact: true }).waitFor();
     const review = await eventually('the review is stored', async () => (await call('POST', '/v2/variables/search', { filter: { processInstanceKey, name: 'review' } })).items[0]);

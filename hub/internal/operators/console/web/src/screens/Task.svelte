@@ -116,6 +116,6 @@
   .pad { padding: .9rem 1rem; }
   fieldset { border: 0; margin: 0; padding: 0; min-width: 0; }
   /* form-js has a light theme only. */
-  .form { color-scheme: light; background: #fff; color: #171b22; border-radius: 6px; padding: .25rem; }
+  .form { color-scheme: light; --soft: #555e6c; background: #fff; color: #171b22; border-radius: 6px; padding: .25rem; }
   details dl { margin-top: .6rem; }
 </style>
