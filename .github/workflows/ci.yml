@@ -42,7 +42,14 @@ jobs:
           restore-keys: ${{ matrix.tier }}-go${{ steps.go.outputs.go-version }}-${{ hashFiles('go.sum') }}-
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
+      - uses: actions/setup-python@v6
+        with:
+          python-version: "3.15"
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
       # CI allows no skipped test, and those with network namespaces need root.
       - name: Run the tier
         env:
@@ -51,7 +58,7 @@ jobs:
           sudo git config --system --add safe.directory '*'
           mkdir -p "$TIER_HOME"
           sudo chown -R root "$TIER_HOME"
-          sudo env -u XDG_CONFIG_HOME "PATH=$PATH" "HOME=$TIER_HOME" .ci/run "$TIER"
+          sudo env -u XDG_CONFIG_HOME "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "HOME=$TIER_HOME" .ci/run "$TIER"
           sudo chown -R "$USER" "$TIER_HOME"
       # Pull requests read the caches of main, and would evict them by saving their own.
       - uses: actions/cache/save@v4
