@@ -73,6 +73,7 @@ func (c *chained) must(err error) {
 }
 
 func (c *chained) changeRecipient() {
+	//lint:ignore SA1019 payhub init makes such a key.
 	key := must(age.GenerateX25519Identity())
 	c.identities += key.String() + "\n"
 	c.store = must(backup.WithRecipients(c.plain, []string{key.Recipient().String()}))

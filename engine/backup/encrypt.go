@@ -43,6 +43,7 @@ func WithRecipients(s Store, recipients []string) (Store, error) {
 	k := keysOf(s)
 	k.recipients = nil
 	for i, text := range recipients {
+		//lint:ignore SA1019 Sites have X25519 keys.
 		parsed, err := age.ParseRecipients(strings.NewReader(strings.TrimSpace(text)))
 		if err != nil { // not quoted: it may be a private key
 			return nil, fmt.Errorf("entry %d is not an age public key: use what age-keygen -y prints, which begins with age1", i+1)

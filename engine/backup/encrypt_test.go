@@ -1,3 +1,5 @@
+//lint:file-ignore SA1019 payhub init makes X25519 keys.
+
 package backup_test
 
 import (

@@ -91,6 +91,7 @@ func AppendCompressed(dst, coded []byte) []byte {
 	content, hash := coded[5:len(coded)-HashSize], coded[len(coded)-HashSize:]
 	start := len(dst)
 	dst = slices.Grow(append(dst, compressedVersion, 0, 0, 0, 0), s2.MaxEncodedLen(len(content))+HashSize)
+	//lint:ignore SA1019 S2 is part of the data format.
 	block := s2.Encode(dst[len(dst):cap(dst)], content)
 	dst = append(dst[:len(dst)+len(block)], hash...)
 	binary.LittleEndian.PutUint32(dst[start+1:], crc32.Checksum(dst[start+5:], castagnoli))

@@ -40,6 +40,7 @@ func startArchived(t *testing.T, flags ...string) *archived {
 }
 
 func launchArchived(t *testing.T, flags ...string) *archived {
+	//lint:ignore SA1019 payhub init makes such a key.
 	key, err := age.GenerateX25519Identity()
 	dir := t.TempDir()
 	a := &archived{t: t, backups: t.TempDir(), identity: filepath.Join(dir, "key.txt")}

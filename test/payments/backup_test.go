@@ -15,6 +15,7 @@ import (
 
 // ageKey returns a new public key and the file with its private key.
 func ageKey(t *testing.T) (recipient, file string) {
+	//lint:ignore SA1019 payhub init makes such a key.
 	key, err := age.GenerateX25519Identity()
 	if err != nil {
 		t.Fatal(err)

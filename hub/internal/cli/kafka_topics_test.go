@@ -272,6 +272,7 @@ func (h kafkaHub) exportsAgain(t *testing.T) {
 }
 
 func (h kafkaHub) rejectsBadExports(t *testing.T) {
+	//lint:ignore SA1019 payhub init makes such a key.
 	other, err := age.GenerateX25519Identity()
 	wrongKey := filepath.Join(t.TempDir(), "key.txt")
 	if err != nil || os.WriteFile(wrongKey, []byte(other.String()), 0o600) != nil {

@@ -123,6 +123,7 @@ func (p *plan) share(name string, content []byte) {
 }
 
 func (p *plan) addBackupKey() error {
+	//lint:ignore SA1019 Debian's age cannot read a post-quantum key, and its keys could not be added beside one.
 	identity, err := age.GenerateX25519Identity()
 	if err != nil {
 		return err

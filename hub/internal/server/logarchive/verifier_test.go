@@ -31,6 +31,7 @@ func newVerifiedLog(t *testing.T) *verifiedLog {
 	l := &verifiedLog{fakeLog: fakeLog{t: t}, Monitor: &Monitor{Log: slog.New(slog.DiscardHandler)}, now: time.Unix(100, 0)}
 	l.Store, l.HasArchive, l.Now = backup.Folder(t.TempDir()), true, func() time.Time { return l.now }
 	l.RereadAfter = 24 * time.Hour
+	//lint:ignore SA1019 payhub init makes such a key.
 	key, err := age.GenerateX25519Identity()
 	l.must(err)
 	l.store, err = backup.WithIdentities(l.Store, strings.NewReader(key.String()))
