@@ -26,7 +26,9 @@ type desk struct {
 
 func (d *desk) Act(_ context.Context, action contract.OperatorAction) (contract.ActionRecord, error) {
 	t := action.Targets[0]
-	d.did = append(d.did, strings.TrimSpace(fmt.Sprintf("%s %s%d by %s: %s; %s%s %s", action.Kind, t.TransactionID, t.Instance+t.Incident, action.By, action.Reason, action.Operation, action.Decision, string(action.Variables))))
+	did := fmt.Sprintf("%s %s%d by %s: %s; %s%s %s", action.Kind, t.TransactionID, t.Instance+t.Incident, action.By, action.Reason,
+		action.Operation, action.Decision, string(action.Variables))
+	d.did = append(d.did, strings.TrimSpace(did))
 	action.ID, action.Approval = "a-1", d.waits
 	record := contract.ActionRecord{Action: action}
 	if !d.waits {

@@ -72,9 +72,10 @@ func (s *Service) CheckAnswer(ctx context.Context, caller Caller, found ops.Acti
 	approver := contract.Approval{By: caller.Name, Subject: auth.SubjectID(ctx)}
 	switch {
 	case found.State != contract.ActionStateWaiting:
-		return Conflict("see GET /api/v1/actions/{id}", "the action is %s and is not pending approval", found.State).As("not-pending")
+		return Conflict("see GET /api/v1/actions/{id}", "the action is %s and is not pending approval", found.State).Coded("not-pending")
 	case approve && !approver.Independent(found.Action):
-		return Conflict("have another operator approve it", "%s requested this action and cannot also approve it", caller.Name).As("own-action")
+		return Conflict("have another operator approve it", "%s requested this action and cannot also approve it", caller.Name).
+			Coded("own-action")
 	}
 	return nil
 }
@@ -120,7 +121,7 @@ func (s *Service) publish(ctx context.Context, id string, approval contract.Appr
 		return correlated, err
 	})
 	if err == nil && !correlated {
-		return Conflict("see GET /api/v1/actions/{id}", "the action is no longer pending approval").As("not-pending")
+		return Conflict("see GET /api/v1/actions/{id}", "the action is no longer pending approval").Coded("not-pending")
 	}
 	return err
 }

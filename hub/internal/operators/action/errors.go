@@ -35,10 +35,10 @@ type Error struct {
 	Fact contract.Fact
 }
 
-// As gives the rejection a specific code. The console has its cause and its next step, as fact.CODE and fact.CODE.next.
-func (e *Error) As(code string) *Error { return e.With(contract.Fact{Code: code}) }
+// Coded gives the rejection a specific code. The console has its cause and its next step, as fact.CODE and fact.CODE.next.
+func (e *Error) Coded(code string) *Error { return e.With(contract.Fact{Code: code}) }
 
-// With is [Error.As] for a code with fields.
+// With is [Error.Coded] for a code with fields.
 func (e *Error) With(fact contract.Fact) *Error {
 	e.Fact = fact
 	return e

@@ -31,9 +31,9 @@ func CheckReason(reason string) (string, error) {
 	reason = strings.TrimSpace(reason)
 	switch {
 	case reason == "":
-		return "", Incomplete("set reason; it is recorded with the action", "reason is missing").As("reason-invalid")
+		return "", Incomplete("set reason; it is recorded with the action", "reason is missing").Coded("reason-invalid")
 	case !Printable(reason, 512):
-		return "", Invalid("reason must be printable text of at most 512 bytes").As("reason-invalid")
+		return "", Invalid("reason must be printable text of at most 512 bytes").Coded("reason-invalid")
 	}
 	return reason, nil
 }

@@ -54,7 +54,7 @@ func storedName(t contract.ActionTarget) string {
 
 func errPending(other contract.OperatorAction) error {
 	return Conflict("approve or refuse that one first", "%s already requested this: action %s is pending approval", other.By, other.ID).
-		As("already-requested")
+		Coded("already-requested")
 }
 
 const (

@@ -79,7 +79,7 @@ func (d draft) checkPreviewed(caller Caller) error {
 		return nil
 	}
 	return Conflict("check a new preview, and confirm that one", "the request or its effect is not the one that was previewed").
-		As("preview-changed")
+		Coded("preview-changed")
 }
 
 // priceAndCheck prices a draft if a user has read its effect or will read it, and checks it against what was read.

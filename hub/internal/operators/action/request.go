@@ -106,7 +106,7 @@ func (s *Service) draftOf(kind declared, caller Caller, plan Plan) (draft, error
 		return draft{}, err
 	case len(plan.Targets) == 0 && !plan.MayBeEmpty:
 		return draft{}, NotFound("check the current state: it may have been resolved or have ended", "there is nothing to %s", kind.Name).
-			As("nothing-to-do")
+			Coded("nothing-to-do")
 	case len(plan.Targets) > MaxTargets:
 		return draft{}, Unprocessable("narrow the filter", "the action has more than %d targets", MaxTargets)
 	}

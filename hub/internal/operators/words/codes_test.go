@@ -84,7 +84,7 @@ func TestEveryFactHasASentenceAndEveryErrorANextStep(t *testing.T) {
 	const fact = `contract\.Fact\{\s*Code: "([\w-]+)"`
 	withoutNextStep := inGo(t, `(?:Note\(|balance = |Succeeded\(.*Stating\()`+fact, "..")
 	withoutNextStep = append(withoutNextStep, "done", "money-moved", "money-under-way") // They are results that need nothing more.
-	codes := slices.Concat(inGo(t, fact, ".."), inGo(t, `\bAs\("([\w-]+)"\)`, ".."))
+	codes := slices.Concat(inGo(t, fact, ".."), inGo(t, `\bCoded\("([\w-]+)"\)`, ".."))
 	wantTexts(t, codes, "fact.%s")
 	for key := range texts() {
 		if parts := strings.Split(key, "."); parts[0] == "fact" && !slices.Contains(codes, parts[1]) {

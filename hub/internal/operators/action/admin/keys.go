@@ -130,7 +130,7 @@ func (k *Kinds) planNewKey(ctx context.Context, r NewKey, change apikeys.Change,
 		return action.Plan{}, action.Invalid("a key can list at most %d accounts", maxKeyAccounts)
 	case k.FileKeys == nil:
 		return action.Plan{}, action.Conflict("set gateway.security.apiKeys, or run payhub dev --keys", "this hub accepts no API keys").
-			As("no-api-keys")
+			Coded("no-api-keys")
 	}
 	if err := change.Key().Check(); err != nil {
 		return action.Plan{}, action.Invalid("%v", err)

@@ -220,7 +220,7 @@ func (k *Kinds) addTarget(ctx context.Context, p *action.Plan, body *RowBooking,
 		rule := contract.BookingRule{Text: cmp.Or(body.RuleText, item.Text), Limit: body.RuleLimit}
 		if !reconcile.RuleFits(rule, item.Text, amount) {
 			return action.Invalid("the rule must fit break %s: ruleText must be part of its description, and ruleLimit at least its amount", c.ID).
-				As("rule-misfit")
+				Coded("rule-misfit")
 		}
 		sameRule := func(o contract.ActionTarget) bool {
 			return o.Booking.Place == b.Place && o.Booking.Rule != nil && *o.Booking.Rule == rule
@@ -244,7 +244,7 @@ func (k *Kinds) paymentOf(ctx context.Context, body *RowBooking, c ops.BreakCase
 	}
 	t, err := payments.Find(ops.WithTenants(ctx, []string{c.Tenant}), k.Store, id)
 	if errors.Is(err, ops.ErrNotFound) {
-		return t, action.NotFound("see payhub payment list", "%s has no payment %q", c.Tenant, action.Short(id)).As("payment-unknown")
+		return t, action.NotFound("see payhub payment list", "%s has no payment %q", c.Tenant, action.Short(id)).Coded("payment-unknown")
 	}
 	// A return that was moved or booked again has its row with its first booking.
 	for err == nil && t.Payment != nil && t.Payment.Terms.Relink.Booking != "" && !t.Payment.Terms.Unbooks() {

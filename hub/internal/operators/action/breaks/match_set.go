@@ -35,7 +35,8 @@ func (k *Kinds) planSet(ctx context.Context, r *RowBooking, cases []ops.BreakCas
 	for _, id := range slices.DeleteFunc(append(r.TransactionIDs, r.TransactionID), func(id string) bool { return id == "" }) {
 		t, err := payments.Find(ops.WithTenants(ctx, []string{tenant}), k.Store, id)
 		if errors.Is(err, ops.ErrNotFound) {
-			return plan, action.NotFound("see payhub payment list", "%s has no payment %q", tenant, action.Short(id)).As("payment-unknown")
+			return plan, action.NotFound("see payhub payment list", "%s has no payment %q", tenant, action.Short(id)).
+				Coded("payment-unknown")
 		}
 		if err != nil {
 			return plan, err

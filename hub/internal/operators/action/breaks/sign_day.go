@@ -39,12 +39,12 @@ func (k *Kinds) planSignature(ctx context.Context, _ action.Caller, r Signature)
 		return plan, err
 	case d.Signature != nil:
 		return plan, action.Conflict("later changes are adjustments of the next day", "%s has signed this day already", d.Signature.SignedBy).
-			As("day-signed")
+			Coded("day-signed")
 	case d.Obstacle != "":
 		return plan, action.Conflict("see docs/guides/operate/close-the-day.md", "the day cannot be signed: %s", d.Obstacle)
 	case r.Run != "" && r.Run != d.Run:
 		return plan, action.Conflict("check the figures again", "the day was reconciled again since run %s", action.Short(r.Run)).
-			As("day-changed")
+			Coded("day-changed")
 	}
 	plan = action.Plan{Reason: r.Reason, Targets: []contract.ActionTarget{{Tenant: d.Tenant, Day: d.Date}}}
 	d.OpenWork = new(k.OpenWork(ctx, d.Tenant))

@@ -113,7 +113,7 @@ func (k *Kinds) leaveOut(ctx context.Context, s *batch.Summary, numbers []int) e
 	case len(rows)+len(numbers) != s.Total:
 		return action.Invalid("leaveOut must have only the numbers of rows of the batch")
 	case len(rows) == 0:
-		return action.Conflict("reject the batch", "leaveOut has every row").As("no-row-left")
+		return action.Conflict("reject the batch", "leaveOut has every row").Coded("no-row-left")
 	}
 	s.Total = len(rows)
 	totals := map[money.Currency]int64{} // The file's totals did not overflow.

@@ -83,7 +83,7 @@ func (k *Kinds) toAssign(ctx context.Context, r Assignment, leg string) (d drawn
 	if d.transfer, err = k.Store.Transfer(ctx, r.Payment); err != nil {
 		return d, err
 	}
-	notThere := action.Conflict("see payhub payment suspense", "the payment's money is not in a suspense account").As("nothing-left")
+	notThere := action.Conflict("see payhub payment suspense", "the payment's money is not in a suspense account").Coded("nothing-left")
 	if d.transfer.Payment == nil || len(d.transfer.Payment.Legs) == 0 {
 		return d, notThere
 	}

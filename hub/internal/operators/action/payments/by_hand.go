@@ -22,7 +22,7 @@ func (k *Kinds) describeByHand(ctx context.Context, l *payment.Leg, amount money
 	}
 	if !takesNoDebit {
 		return side{}, action.Conflict("leave byHand out", "only a loan or an account of a credit-only system is debited by hand").
-			As("by-hand-misused")
+			Coded("by-hand-misused")
 	}
 	party := contract.EffectParty{Role: string(payment.RoleByHand), Tenant: l.Tenant, Account: l.Account}
 	return side{party: party, words: "the account " + l.Account}, nil

@@ -137,9 +137,9 @@ func (k *Kinds) planMove(ctx context.Context, d drawn, r Correction) (action.Pla
 	case d.leg.InJournal() && d.leg.Role != payment.RolePosition && r.To != ToSource: // The source of a position may be closed by now.
 		return action.Plan{}, action.Conflict("undo the payment", "the leg %s is in the day's journal, and at no account", d.leg.ID)
 	case to.Account == d.leg.Account:
-		return action.Plan{}, action.Conflict(hintWhereabouts, "the money is in that account already").As("same-account")
+		return action.Plan{}, action.Conflict(hintWhereabouts, "the money is in that account already").Coded("same-account")
 	case r.Owed && (r.ByHand || !d.leg.IsCustomers()):
-		return action.Plan{}, action.Invalid("owed is only for a customer's account that staff have not debited").As("owed-misused")
+		return action.Plan{}, action.Invalid("owed is only for a customer's account that staff have not debited").Coded("owed-misused")
 	case r.Owed:
 		d.debit = decideOwed
 	}
@@ -162,7 +162,7 @@ func (k *Kinds) destinationOf(ctx context.Context, d drawn, r Correction) (payme
 		return payment.Leg{}, action.Invalid("to must be account, suspense, position, source or write-off")
 	case suspense == "":
 		return payment.Leg{}, action.Conflict("add one to suspenseAccounts", "the tenant has no suspense account for %s", d.amount.Currency).
-			As("no-suspense-account")
+			Coded("no-suspense-account")
 	}
 	return k.accountLeg(tenant, payment.RoleSuspense, suspense), nil
 }

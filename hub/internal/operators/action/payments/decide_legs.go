@@ -29,7 +29,7 @@ func planLegs(p *payment.Payment, d Decision) (contract.ActionDetails, error) {
 // decidedOperation checks a decision, and returns its operation. A retry has none.
 func decidedOperation(p *payment.Payment, decision contract.Decision, name contract.Operation) (*payment.Operation, error) {
 	if state := p.Status().State; state.Final() {
-		return nil, action.Conflict("only a payment that is not final needs a decision", "the payment is %s", state).As("not-in-doubt")
+		return nil, action.Conflict("only a payment that is not final needs a decision", "the payment is %s", state).Coded("not-in-doubt")
 	}
 	if decision == contract.DecideRetry {
 		return nil, nil
@@ -39,7 +39,7 @@ func decidedOperation(p *payment.Payment, decision contract.Decision, name contr
 	case o == nil:
 		return nil, nothingToDecide(p, name)
 	case o == p.Contradiction() && decision != contract.DecideDone:
-		return nil, action.Conflict("decide done", "the payment cannot be undone: %s", o.Reason).As("only-done")
+		return nil, action.Conflict("decide done", "the payment cannot be undone: %s", o.Reason).Coded("only-done")
 	case decision == contract.DecideResend && !payment.MayResend(o):
 		return nil, errNoResend
 	}
@@ -190,7 +190,7 @@ var effectsWithoutQuery = map[contract.Decision]string{
 func nothingToDecide(p *payment.Payment, named contract.Operation) error {
 	if o := p.Undecided(); o != nil && !payment.Decidable(p, o) {
 		return action.Conflict("see payhub submission decide", "the payout is decided with its submission %s", o.Member.Submission).
-			As("decided-with-submission")
+			Coded("decided-with-submission")
 	}
 	if o := p.Undecided(); o != nil {
 		return action.Conflict("omit operation", "the operation in doubt is %s, not %s", OperationName(p, o), named)
@@ -207,7 +207,7 @@ func nothingToDecide(p *payment.Payment, named contract.Operation) error {
 	if status.Reason != "" {
 		what += ": " + status.Reason
 	}
-	return action.Conflict("wait, or fix the cause and decide retry", "%s", what).As("not-in-doubt")
+	return action.Conflict("wait, or fix the cause and decide retry", "%s", what).Coded("not-in-doubt")
 }
 
 // OperationName is the name from which [contract.Key] derives the reference of an operation, such as credit or fee:credit.

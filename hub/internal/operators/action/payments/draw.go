@@ -18,7 +18,7 @@ import (
 func parseAmount(wire contract.Amount) (money.Amount, error) {
 	amount, err := money.Parse(wire.Value, wire.Currency)
 	if err != nil {
-		return amount, action.Invalid("amount: %v", err).As("amount-invalid")
+		return amount, action.Invalid("amount: %v", err).Coded("amount-invalid")
 	}
 	return amount, nil
 }

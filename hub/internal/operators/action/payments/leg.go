@@ -79,7 +79,7 @@ func (k *Kinds) checkHasLegs(t ops.Transfer) error {
 		return errNoTenants
 	}
 	if t.Payment == nil || t.Payment.Inferred != nil {
-		return action.Conflict("refund it, or make a new payment", "the payment has run a flow without legs").As("old-flow")
+		return action.Conflict("refund it, or make a new payment", "the payment has run a flow without legs").Coded("old-flow")
 	}
 	return nil
 }
@@ -112,12 +112,12 @@ func (k *Kinds) findDrawn(ctx context.Context, r LegOrder, defaultLeg func(*line
 		if d.amount = d.Leg(d.leg.ID).Free; !d.amount.IsPositive() {
 			takers := strings.Join(d.Takers(d.leg.ID), ", ")
 			err = action.Conflict(hintWhereabouts, "nothing is left of the leg %s, because later payments have taken it (%s)", d.leg.ID, takers).
-				As("nothing-left")
+				Coded("nothing-left")
 		}
 		return d, err
 	}
 	if d.amount, err = money.Parse(r.Amount, string(d.leg.Amount.Currency)); err != nil || !d.amount.IsPositive() {
-		return d, action.Invalid("amount must be a positive decimal in %s", d.leg.Amount.Currency).As("amount-invalid")
+		return d, action.Invalid("amount must be a positive decimal in %s", d.leg.Amount.Currency).Coded("amount-invalid")
 	}
 	return d, nil
 }
@@ -178,7 +178,7 @@ func (k *Kinds) accountLeg(tenantID string, role payment.Role, account string) p
 func checkAccount(account string) error {
 	_, inJournal := payment.LocalAccount(payment.JournalSystem, account)
 	if strings.TrimSpace(account) == "" || !action.Printable(account, 128) || inJournal {
-		return action.Invalid("account must be the id of an account, in at most 128 bytes").As("account-invalid")
+		return action.Invalid("account must be the id of an account, in at most 128 bytes").Coded("account-invalid")
 	}
 	return nil
 }

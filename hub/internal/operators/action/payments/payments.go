@@ -67,7 +67,7 @@ func (k *Kinds) checkFormat(ctx context.Context, field string) error {
 		return err
 	}
 	return action.Conflict("finish the upgrade with payhub cluster raise-format", "%s needs the data format %d", field, payment.CurrentFormat).
-		As("upgrade-unfinished")
+		Coded("upgrade-unfinished")
 }
 
 // paymentTimeout is how long an action waits for the end of a payment that it has started.

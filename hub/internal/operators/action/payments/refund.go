@@ -210,7 +210,7 @@ func (k *Kinds) refundable(ctx context.Context, t ops.Transfer, amount *contract
 		return err
 	case now.State != contract.Committed:
 		return action.Conflict("check the payment's status", "the payment is %s, and only a COMMITTED payment can be refunded", now.State).
-			As("not-paid")
+			Coded("not-paid")
 	}
 	if amount != nil {
 		back, err := parseAmount(*amount)
@@ -237,7 +237,7 @@ func (k *Kinds) refundable(ctx context.Context, t ops.Transfer, amount *contract
 		return nil
 	}
 	return action.Conflict("name the amount that is left", "the payment already has a refund: %s is %s", earlier, state.State).
-		As("refunded-before")
+		Coded("refunded-before")
 }
 
 // refund starts the refund, or finds it, and waits for its end.

@@ -57,7 +57,8 @@ func (k *Kinds) MostRefundable(ctx context.Context, t ops.Transfer) (money.Amoun
 // planFromHolder stores the holder as the action's Reference, and its leg as From. Without an amount it takes all that is possible.
 func (k *Kinds) planFromHolder(ctx context.Context, h holding, r RefundOrder) (action.Plan, error) {
 	if r.ReturnFees {
-		return action.Plan{}, action.Conflict("leave returnFees out", "a refund from a later holder returns no fees").As("fees-not-returnable")
+		return action.Plan{}, action.Conflict("leave returnFees out", "a refund from a later holder returns no fees").
+			Coded("fees-not-returnable")
 	}
 	wanted, root := h.refund(), h.root
 	wanted.ID = r.Despite

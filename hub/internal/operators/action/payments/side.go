@@ -36,7 +36,7 @@ var journalAccounts = map[payment.Role]string{
 
 func errSystemSilent() error {
 	return action.Unavailable("see payhub place list", "the account system does not respond, so its accounts cannot be shown").
-		As("system-silent")
+		Coded("system-silent")
 }
 
 // describeRepayment is [Kinds.describeSide] for a debit that reverses the posting of a repayment.

@@ -39,11 +39,12 @@ func (k *Kinds) planFunding(ctx context.Context, caller action.Caller, r Funding
 	amount, err := money.Parse(r.Amount.Value, r.Amount.Currency)
 	switch {
 	case err != nil:
-		return plan, action.Invalid("amount: %v", err).As("amount-invalid")
+		return plan, action.Invalid("amount: %v", err).Coded("amount-invalid")
 	case !amount.IsPositive():
-		return plan, action.Invalid("amount must be above zero").As("amount-invalid")
+		return plan, action.Invalid("amount must be above zero").Coded("amount-invalid")
 	case r.Reference == "" || !action.Printable(r.Reference, 100):
-		return plan, action.Invalid("reference must identify the deposit in 1 to 100 bytes: each reference funds once").As("reference-invalid")
+		return plan, action.Invalid("reference must identify the deposit in 1 to 100 bytes: each reference funds once").
+			Coded("reference-invalid")
 	}
 	plan, err = k.planAccountChange(ctx, caller, r.AccountChange)
 	plan.Details = contract.ActionDetails{Amount: &r.Amount, Reference: r.Reference}

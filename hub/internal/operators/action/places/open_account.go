@@ -50,11 +50,11 @@ func (k *Kinds) planOpening(ctx context.Context, _ action.Caller, r Opening) (pl
 		return plan, err
 	case !accountName.MatchString(r.Account):
 		return plan, action.Invalid("account must be 1 to 64 letters, digits, dots, hyphens and underscores, beginning with a letter or digit").
-			As("account-invalid")
+			Coded("account-invalid")
 	case strings.TrimSpace(r.Holder) == "" || !action.Printable(r.Holder, 128):
 		return plan, action.Invalid("displayName must be the holder's name, in at most 128 bytes")
 	case !knownCurrency:
-		return plan, action.Invalid("currency %q is not an ISO 4217 code", action.Short(r.Currency)).As("currency-invalid")
+		return plan, action.Invalid("currency %q is not an ISO 4217 code", action.Short(r.Currency)).Coded("currency-invalid")
 	case len(r.Aliases) == 0 || len(r.Aliases) > 16:
 		return plan, action.Invalid("aliases must have 1 to 16 entries: payments find an account by its alias")
 	}
@@ -70,22 +70,22 @@ func checkAliases(ctx context.Context, books *ledger.Ledger, account ams.Account
 	for i, alias := range aliases {
 		if !aliasType.MatchString(alias.Type) || alias.Identifier == "" || !action.Printable(alias.Identifier+alias.SubID, 256) || seen[alias] {
 			return action.Invalid("alias %d needs a partyIdType such as MSISDN and a partyIdentifier, and must not be repeated", i+1).
-				As("alias-invalid")
+				Coded("alias-invalid")
 		}
 		seen[alias] = true
 		if owner, taken := books.LookupParty(ctx, ams.PartyID(alias)).Value(); taken && owner.Account != account {
-			return action.Conflict("use another alias", "alias %d belongs to the account %s", i+1, owner.Account).As("alias-taken")
+			return action.Conflict("use another alias", "alias %d belongs to the account %s", i+1, owner.Account).Coded("alias-taken")
 		}
 		if alias.Type != public.AccountID || alias.Identifier == string(account) {
 			continue
 		}
 		if _, exists := books.Balance(ctx, ams.Account(alias.Identifier)).Value(); exists {
-			return action.Conflict("use another alias", "alias %d is the id of another account", i+1).As("alias-taken")
+			return action.Conflict("use another alias", "alias %d is the id of another account", i+1).Coded("alias-taken")
 		}
 	}
 	byID := ams.PartyID{Type: public.AccountID, Identifier: string(account)}
 	if owner, taken := books.LookupParty(ctx, byID).Value(); taken && owner.Account != account {
-		return action.Conflict("use another id", "the id is an alias of the account %s", owner.Account).As("alias-taken")
+		return action.Conflict("use another id", "the id is an alias of the account %s", owner.Account).Coded("alias-taken")
 	}
 	return nil
 }
