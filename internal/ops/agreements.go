@@ -5,12 +5,12 @@ import (
 	"encoding/json"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/internal/payment/journal"
+	"github.com/payhub/payhub/internal/payment/entry"
 )
 
 // Agreement is the subject of an agreement, with the state of its instance.
 type Agreement struct {
-	journal.Subject
+	entry.Subject
 	InstanceKey int64
 	State       contract.AgreementState
 }

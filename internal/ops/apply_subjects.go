@@ -4,14 +4,14 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/payhub/payhub/internal/payment/journal"
+	"github.com/payhub/payhub/internal/payment/entry"
 )
 
 // subjects gives each instance whose journal opens with a subject to that tenant.
 func (t *transaction) subjects(c *Changes) {
 	for _, key := range slices.Sorted(maps.Keys(c.Payments)) {
 		entries := c.Payments[key].Journal
-		s, found := journal.SubjectIn(entries)
+		s, found := entry.SubjectIn(entries)
 		if !found {
 			continue
 		}

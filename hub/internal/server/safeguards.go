@@ -22,6 +22,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/rules/payers"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/claim"
+	"github.com/payhub/payhub/internal/payment/entry"
 	"github.com/payhub/payhub/internal/payment/journal"
 	"github.com/payhub/payhub/internal/payment/lineage"
 )
@@ -162,7 +163,7 @@ func (s safeguards) openException(ctx context.Context, tenant string, p *payment
 	if err != nil {
 		return err
 	}
-	key := journal.KeyOf(t)
+	key := entry.KeyOf(t)
 	_, err = inbox.New(s.host.Client).Receive(ctx, contract.Inbound{
 		Tenant: tenant, Channel: contract.ChannelOperator, Source: "payment " + t.TransactionID, Name: name, Key: t.TransactionID,
 		ID: journal.TransactionID(t.TransactionID, name, reason), Variables: variables, Raw: contract.RawMessage{Body: reason},

@@ -1,8 +1,6 @@
 package journal
 
 import (
-	"cmp"
-
 	"github.com/google/uuid"
 
 	"github.com/payhub/payhub/connectors/sdk"
@@ -21,6 +19,9 @@ const (
 	APIGSMATransaction = "gsma.transaction"
 )
 
+// APIProcess is the namespace of the keys with which callers start granted processes and open agreements.
+const APIProcess = "process.start"
+
 // RecordKey returns the idempotency key of a start in the form that its terms keep. Every job carries the terms, so it leaves out what
 // they already say.
 func RecordKey(once sdk.Once, terms payment.Terms) payment.Key {
@@ -34,13 +35,18 @@ func RecordKey(once sdk.Once, terms payment.Terms) payment.Key {
 	return key
 }
 
-// KeyOf returns the idempotency key that the terms of a payment with legs have recorded.
-func KeyOf(terms payment.Terms) sdk.OnceKey {
-	return sdk.OnceKey{Tenant: cmp.Or(terms.Key.Tenant, terms.Owner()), API: terms.Key.API, Key: cmp.Or(terms.Key.ID, terms.TransactionID)}
-}
-
 // TransactionID derives the id of a payment from the first use of its caller's key.
 func TransactionID(tenantID, api, callerID string) string {
 	name := tenantID + "\x00" + api + "\x00" + callerID // no part can hold a zero byte
 	return uuid.NewSHA1(uuid.Nil, []byte(name)).String()
+}
+
+// KeyOfProcess returns the idempotency key of the instance that a caller starts. Its Key is the id of an agreement.
+func KeyOfProcess(tenant, process, callersKey string) sdk.OnceKey {
+	return KeyOfAgreement(tenant, TransactionID(tenant, process, callersKey))
+}
+
+// KeyOfAgreement returns the idempotency key of the agreement with an id.
+func KeyOfAgreement(tenant, id string) sdk.OnceKey {
+	return sdk.OnceKey{Tenant: tenant, API: APIProcess, Key: id}
 }

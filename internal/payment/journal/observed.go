@@ -6,12 +6,13 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/entry"
 	"github.com/payhub/payhub/internal/phee/current"
 	"github.com/payhub/payhub/internal/phee/observer"
 )
 
 // Engine finds instances by their idempotency keys; *sdk.Client is one.
-type Engine = current.Engine
+type Engine = entry.Engine
 
 func readObserved(view sdk.InstanceView) *payment.Payment {
 	observed := observer.Of(view)

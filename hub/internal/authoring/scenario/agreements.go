@@ -8,7 +8,7 @@ import (
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/orders/starts"
-	"github.com/payhub/payhub/internal/payment/journal"
+	"github.com/payhub/payhub/internal/payment/entry"
 	"github.com/payhub/payhub/internal/payment/public"
 )
 
@@ -67,7 +67,7 @@ func (r *run) openAgreement(ctx context.Context, s openStep) error {
 func (r *run) startedOrder(ctx context.Context, name string) (found order) {
 	for _, p := range r.payments(ctx) {
 		if start := p.Terms.Start; start != nil && start.Name == name {
-			found = order{key: journal.KeyOf(p.Terms)}
+			found = order{key: entry.KeyOf(p.Terms)}
 		}
 	}
 	return found

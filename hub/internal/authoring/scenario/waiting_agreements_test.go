@@ -18,6 +18,7 @@ import (
 	"github.com/payhub/payhub/engine/core"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment/entry"
 	"github.com/payhub/payhub/internal/payment/journal"
 )
 
@@ -88,7 +89,7 @@ func (c *Crowd) Grow(process string, count int) {
 	r.engine.observe = func(*record.Batch) {}
 	for ; c.opened < count; c.opened++ {
 		key := journal.KeyOfProcess(payerTenant, process, strconv.Itoa(c.opened))
-		subject := journal.Subject{Tenant: payerTenant, Process: process, Agreement: &journal.Agreement{ID: key.Key, Account: "green-1"}}
+		subject := entry.Subject{Tenant: payerTenant, Process: process, Agreement: &entry.Agreement{ID: key.Key, Account: "green-1"}}
 		_, _, err := r.client.CreateOnce(c.b.Context(), sdk.Once{OnceKey: key, BodyHash: []byte{1}, ProcessID: process, Journal: subject.Open()})
 		c.must(err)
 		r.engine.records = 0 // This is no endless loop.

@@ -10,6 +10,7 @@ import (
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/entry"
 	"github.com/payhub/payhub/internal/payment/journal"
 	"github.com/payhub/payhub/internal/payment/public"
 )
@@ -28,7 +29,7 @@ type agreementList struct {
 	Next  string            `json:"next,omitempty"`
 }
 
-func showAgreement(s journal.Subject, state contract.AgreementState) agreementObject {
+func showAgreement(s entry.Subject, state contract.AgreementState) agreementObject {
 	party := func(p contract.Party, stated payment.Profile) public.Party {
 		return public.Party{
 			Type: p.Type, ID: p.ID, SubID: p.SubID, Institution: p.FSP,
@@ -97,7 +98,7 @@ func (a *API) cancelAgreement(r *rest.Request) (rest.Response, error) {
 	if err != nil && !errors.Is(err, sdk.ErrNotFound) {
 		return rest.Response{}, err
 	}
-	subject, found := journal.AgreementIn(view)
+	subject, found := entry.AgreementIn(view)
 	if !found {
 		return rest.Response{}, unknown
 	}

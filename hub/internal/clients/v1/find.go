@@ -17,6 +17,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/records/refund"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/entry"
 	"github.com/payhub/payhub/internal/payment/journal"
 	"github.com/payhub/payhub/internal/payment/public"
 )
@@ -189,7 +190,7 @@ func (f finder) current(ctx context.Context, row ops.Transfer) (found, error) {
 	key := sdk.OnceKey{Tenant: cmp.Or(row.Tenant, row.PayeeTenant), API: journal.APITransfer, Key: row.TransactionID}
 	switch {
 	case row.Payment != nil:
-		key = journal.KeyOf(row.Payment.Terms)
+		key = entry.KeyOf(row.Payment.Terms)
 	case row.Request && row.Details.Original != "":
 		key.API = journal.APIRefund
 	case row.Request && row.PayeeTenant != row.Tenant && f.isOnMojaloop(row.Tenant):

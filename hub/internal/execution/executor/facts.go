@@ -15,7 +15,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/payment"
-	"github.com/payhub/payhub/internal/payment/journal"
+	"github.com/payhub/payhub/internal/payment/entry"
 )
 
 // Facts is what the executor needs for the tasks that read a balance or a tally.
@@ -27,7 +27,7 @@ type Facts struct {
 	// Tally validates a request. It may be nil.
 	Tally func(contract.TallyRequest) (Tally, error)
 	// Engine finds the payment of a hook's separate instance. It may be nil.
-	Engine journal.Engine
+	Engine entry.Engine
 }
 
 // Tally is one tally of each tenant. Times are ms since the epoch.

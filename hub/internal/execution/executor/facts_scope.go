@@ -11,7 +11,7 @@ import (
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/payment"
-	"github.com/payhub/payhub/internal/payment/journal"
+	"github.com/payhub/payhub/internal/payment/entry"
 )
 
 type factInput struct {
@@ -70,7 +70,7 @@ func (e *Executor) separateFactTask(ctx context.Context, jobType string, job sdk
 	if err != nil {
 		return nil, unreadError{err}
 	}
-	subject, found := journal.SubjectOfJob(job.JobInfo, root)
+	subject, found := entry.SubjectOfJob(job.JobInfo, root)
 	switch {
 	case found && subject.Agreement != nil:
 		return e.agreementFactTask(ctx, jobType, job, subject)
@@ -95,7 +95,7 @@ func (e *Executor) separateFactTask(ctx context.Context, jobType string, job sdk
 }
 
 // agreementFactTask gives the delivery a payment that is never stored, because the gates and adapters take the caller of a read from one.
-func (e *Executor) agreementFactTask(ctx context.Context, jobType string, job sdk.Job[factInput], s journal.Subject) (*factTask, error) {
+func (e *Executor) agreementFactTask(ctx context.Context, jobType string, job sdk.Job[factInput], s entry.Subject) (*factTask, error) {
 	if jobType != contract.JobPaymentBalance {
 		return nil, errors.New("an agreement has no payment to count")
 	}

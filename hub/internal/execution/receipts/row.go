@@ -6,6 +6,7 @@ import (
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/hub/internal/execution/places"
 	"github.com/payhub/payhub/internal/payment/claim"
+	"github.com/payhub/payhub/internal/payment/entry"
 	"github.com/payhub/payhub/internal/payment/journal"
 )
 
@@ -33,7 +34,7 @@ func (r Receipt) FindRival(ctx context.Context, row rail.Incoming, mentions []st
 	if err != nil {
 		return "", err
 	}
-	view, err := r.On.Engine.Lookup(ctx, journal.KeyOf(collection.Terms))
+	view, err := r.On.Engine.Lookup(ctx, entry.KeyOf(collection.Terms))
 	if err != nil {
 		return "", err
 	}

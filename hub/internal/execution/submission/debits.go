@@ -11,7 +11,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/internal/records/restored"
 	"github.com/payhub/payhub/internal/payment"
-	"github.com/payhub/payhub/internal/payment/journal"
+	"github.com/payhub/payhub/internal/payment/entry"
 	"github.com/payhub/payhub/internal/platform/retry"
 )
 
@@ -112,7 +112,7 @@ func (q *Queue) peek(ctx context.Context, push rail.Push, h *handling) (found pa
 
 // withJournal adds the journal to a payout from [Queue.peek].
 func (q *Queue) withJournal(ctx context.Context, to payout, h *handling) (payout, error) {
-	found, err := q.look(ctx, candidate{Reference: to.operation.Reference, Key: journal.KeyOf(to.payment.Terms)})
+	found, err := q.look(ctx, candidate{Reference: to.operation.Reference, Key: entry.KeyOf(to.payment.Terms)})
 	to.view = found.view
 	return h.withDraft(to), err
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/entry"
 	"github.com/payhub/payhub/internal/payment/journal"
 )
 
@@ -129,7 +130,7 @@ func (q *Queue) join(ctx context.Context, group Group, p *payment.Payment, o *pa
 		return "", err
 	}
 	var listed candidate
-	if key := journal.KeyOf(p.Terms); key != q.keyOf(candidate{Reference: o.Reference}) {
+	if key := entry.KeyOf(p.Terms); key != q.keyOf(candidate{Reference: o.Reference}) {
 		listed.Key = key
 	}
 	for {

@@ -20,6 +20,7 @@ import (
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/claim"
+	"github.com/payhub/payhub/internal/payment/entry"
 	"github.com/payhub/payhub/internal/payment/journal"
 )
 
@@ -156,7 +157,7 @@ func (r *run) recoverPayment(ctx context.Context, t ops.Transfer) (outcome, erro
 	}
 	recorded.History.Original = recorded.History.Times(recorded.History.Final != "")
 	result := updated
-	view, err := r.engine.Lookup(ctx, journal.KeyOf(recorded.Terms))
+	view, err := r.engine.Lookup(ctx, entry.KeyOf(recorded.Terms))
 	if errors.Is(err, sdk.ErrNotFound) {
 		if result = recreated; payment.MarkLost(recorded) {
 			result = stopped
@@ -290,7 +291,7 @@ func recreation(t ops.Transfer, variables map[string]any) sdk.Once {
 		terms.CallbackToken = payment.CallbackToken(rand.Text())
 	}
 	return sdk.Once{
-		OnceKey: journal.KeyOf(terms), BodyHash: terms.Key.BodyHash, ProcessID: flows.PaymentRecord, Variables: variables,
+		OnceKey: entry.KeyOf(terms), BodyHash: terms.Key.BodyHash, ProcessID: flows.PaymentRecord, Variables: variables,
 		Journal: journal.Open(terms), Calls: terms.Targets(),
 	}
 }

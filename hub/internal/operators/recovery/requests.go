@@ -31,7 +31,7 @@ func (r *run) recoverRequest(ctx context.Context, t ops.Transfer) error {
 		return nil
 	}
 	isOverScheme := terms.PayerRail != "" && terms.Kind == payment.KindRequest
-	view, err := r.engine.Lookup(ctx, journal.KeyOf(terms))
+	view, err := r.engine.Lookup(ctx, entry.KeyOf(terms))
 	switch {
 	case err == nil && isOverScheme: // Only the scheme can respond to it.
 		if t.State == string(contract.RequestAccepted) && !view.Ended {
@@ -85,7 +85,7 @@ func (r *run) requestRecreation(ctx context.Context, instance int64, request jou
 		return sdk.Once{}, err
 	}
 	terms := request.Terms
-	once := sdk.Once{OnceKey: journal.KeyOf(terms), BodyHash: terms.Key.BodyHash, ProcessID: flows.PaymentRecord, Variables: variables}
+	once := sdk.Once{OnceKey: entry.KeyOf(terms), BodyHash: terms.Key.BodyHash, ProcessID: flows.PaymentRecord, Variables: variables}
 	if request.Ended || request.Payment() == nil {
 		h := &request.History
 		h.Original.EventID = cmp.Or(h.Original.EventID, public.EventID(terms.TransactionID, instance, h.Length, h.ChangedAt))

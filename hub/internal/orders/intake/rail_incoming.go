@@ -16,6 +16,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/execution/places"
 	"github.com/payhub/payhub/hub/internal/execution/receipts"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/entry"
 	"github.com/payhub/payhub/internal/payment/journal"
 )
 
@@ -160,7 +161,7 @@ func (s *Service) startIncoming(ctx context.Context, receipt receipts.Receipt, r
 	case r.Terms.Evidence.Row:
 		return Accepted{}, &ConflictError{Reason: "the row names the payment " + first.Terms.TransactionID + ", so match it to that"}
 	default:
-		return Accepted{Key: journal.KeyOf(first.Terms), Repeated: true}, nil
+		return Accepted{Key: entry.KeyOf(first.Terms), Repeated: true}, nil
 	}
 	accepted, err := s.start(ctx, r)
 	if errors.Is(err, sdk.ErrKeyReused) {

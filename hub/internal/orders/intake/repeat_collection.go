@@ -8,6 +8,7 @@ import (
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/entry"
 	"github.com/payhub/payhub/internal/payment/journal"
 )
 
@@ -32,7 +33,7 @@ func (s *Service) SubmitRepeat(ctx context.Context, o CollectionRepeat) error {
 		return err
 	}
 	terms := payment.RepeatTerms(o.First, o.ID, o.Amount)
-	terms.RepeatOf.API = journal.KeyOf(o.First.Terms).API
+	terms.RepeatOf.API = entry.KeyOf(o.First.Terms).API
 	_, err = s.start(ctx, Request{
 		Once: sdk.Once{
 			OnceKey: sdk.OnceKey{Tenant: o.Tenant.ID, API: journal.APICollection, Key: o.ID}, BodyHash: Hash(o.Content), ProcessID: flow,

@@ -9,6 +9,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/records/refund"
 	"github.com/payhub/payhub/hub/internal/records/register"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/entry"
 	"github.com/payhub/payhub/internal/payment/journal"
 )
 
@@ -34,7 +35,7 @@ func (s Service) Report(ctx context.Context, p *payment.Payment, r payment.Retur
 
 // signal appends a report or a booking to a payment's journal. It returns sdk.ErrNotFound if the payment has left the engine.
 func (s Service) signal(ctx context.Context, p *payment.Payment, r payment.Return, key string) error {
-	view, err := s.Engine.Lookup(ctx, journal.KeyOf(p.Terms))
+	view, err := s.Engine.Lookup(ctx, entry.KeyOf(p.Terms))
 	if err != nil {
 		return err
 	}
@@ -67,7 +68,7 @@ func (s Service) lateReturns(p *payment.Payment) register.Register {
 // until then the customer could withdraw money that the rail has taken back.
 func (s Service) BookBesideFlow(ctx context.Context, p *payment.Payment) error {
 	for {
-		view, err := s.Engine.Lookup(ctx, journal.KeyOf(p.Terms))
+		view, err := s.Engine.Lookup(ctx, entry.KeyOf(p.Terms))
 		current := journal.WithLegs(view)
 		if err != nil || current == nil || current.Flow.Ended {
 			return err
@@ -127,7 +128,7 @@ func (s Service) bookLate(ctx context.Context, recorded *payment.Payment) (p *pa
 
 // judgeUndone has an expired payment judge a return again whose booking is undone. The rail's report of it still stands.
 func (s Service) judgeUndone(ctx context.Context, p *payment.Payment) error {
-	if _, err := s.Engine.Lookup(ctx, journal.KeyOf(p.Terms)); !errors.Is(err, sdk.ErrNotFound) {
+	if _, err := s.Engine.Lookup(ctx, entry.KeyOf(p.Terms)); !errors.Is(err, sdk.ErrNotFound) {
 		return err
 	}
 	recorded, err := s.reopen(ctx, s.lateReturns(p))

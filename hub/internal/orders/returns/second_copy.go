@@ -9,7 +9,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/internal/execution/submission"
 	"github.com/payhub/payhub/internal/payment"
-	"github.com/payhub/payhub/internal/payment/journal"
+	"github.com/payhub/payhub/internal/payment/entry"
 )
 
 // findSecondCopy opens a return that may undo only the second execution of a payout, because the payee then keeps the first. The state
@@ -20,7 +20,7 @@ func (s Service) findSecondCopy(ctx context.Context, p *payment.Payment, r payme
 	if payout.Kind != payment.Payout || r.By != "" {
 		return payment.Booking{}, nil
 	}
-	view, err := s.Engine.Lookup(ctx, journal.KeyOf(p.Terms))
+	view, err := s.Engine.Lookup(ctx, entry.KeyOf(p.Terms))
 	if err != nil && !errors.Is(err, sdk.ErrNotFound) {
 		return payment.Booking{}, err
 	}

@@ -10,12 +10,12 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/rules/grant"
 	"github.com/payhub/payhub/internal/payment"
-	"github.com/payhub/payhub/internal/payment/journal"
+	"github.com/payhub/payhub/internal/payment/entry"
 )
 
 // agreementOf returns the authority of a job whose root instance is an agreement.
 func (s *Service) agreementOf(job Job, root sdk.InstanceView) (authority, error) {
-	subject, isOwn := journal.SubjectOfJob(job.JobInfo, root)
+	subject, isOwn := entry.SubjectOfJob(job.JobInfo, root)
 	switch {
 	case !isOwn:
 		return authority{}, incident("only the process that an agreement was opened with may use its grants, and no process that it calls")
@@ -45,7 +45,7 @@ func (s *Service) agreementOf(job Job, root sdk.InstanceView) (authority, error)
 }
 
 // planAgreed plans a start of an agreement. Its request chooses only the grant and the amounts.
-func (all Grants) planAgreed(subject journal.Subject, r Request) (Plan, error) {
+func (all Grants) planAgreed(subject entry.Subject, r Request) (Plan, error) {
 	grants, agreement, holder := all.OfAgreement(subject.Tenant, subject.Process), subject.Agreement, subject.HolderLeg()
 	i := slices.IndexFunc(grants, func(g grant.Grant) bool { return g.Name == r.Grant })
 	switch {

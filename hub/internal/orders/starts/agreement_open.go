@@ -24,6 +24,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/rules/hooks"
 	"github.com/payhub/payhub/hub/internal/rules/lookup"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/entry"
 	"github.com/payhub/payhub/internal/payment/journal"
 	"github.com/payhub/payhub/internal/payment/public"
 )
@@ -70,14 +71,14 @@ func (a Agreements) Open(ctx context.Context, o Opening) (intake.Accepted, error
 	key := journal.KeyOfAgreement(o.Tenant.ID, agreement.ID)
 	switch view, err := a.Client.Lookup(ctx, key); {
 	case err == nil:
-		if earlier, found := journal.AgreementIn(view); !found || !bytes.Equal(earlier.Agreement.BodyHash, agreement.BodyHash) {
+		if earlier, found := entry.AgreementIn(view); !found || !bytes.Equal(earlier.Agreement.BodyHash, agreement.BodyHash) {
 			return intake.Accepted{}, sdk.ErrKeyReused
 		}
 		return intake.Accepted{Key: key, Repeated: true}, nil
 	case !errors.Is(err, sdk.ErrNotFound):
 		return intake.Accepted{}, err
 	}
-	subject := journal.Subject{Tenant: o.Tenant.ID, Process: o.Process, Agreement: agreement}
+	subject := entry.Subject{Tenant: o.Tenant.ID, Process: o.Process, Agreement: agreement}
 	if err := a.admit(ctx, o.Tenant, subject); err != nil {
 		return intake.Accepted{}, err
 	}
@@ -97,7 +98,7 @@ func (a Agreements) Open(ctx context.Context, o Opening) (intake.Accepted, error
 }
 
 // describe validates an opening, and returns its agreement without the holder's account.
-func (a Agreements) describe(o Opening) (*journal.Agreement, error) {
+func (a Agreements) describe(o Opening) (*entry.Agreement, error) {
 	holder, problems := partyOf(o.Tenant, contract.VarHolder, o.Holder)
 	if holder.FSP != "" && holder.FSP != o.Tenant.ID {
 		problems.Add(intake.WrongPayerInstitution, "holder.institution", "must be the caller's tenant, %s", o.Tenant.ID)
@@ -124,10 +125,10 @@ func (a Agreements) describe(o Opening) (*journal.Agreement, error) {
 		return nil, &intake.ForbiddenError{Field: "process", Problem: "pays from an account of the tenant, so a limited key cannot open it"}
 	}
 	content, err := json.Marshal([]any{o.Holder, o.Counterparty, o.Variables}) // It sorts the names.
-	return &journal.Agreement{
+	return &entry.Agreement{
 		ID: journal.KeyOfProcess(o.Tenant.ID, o.Process, o.Key).Key, CreatedBy: o.CreatedBy, Key: o.Key, BodyHash: intake.Hash(content),
 		ByLimitedKey: isLimited, Holder: holder, Counterparty: counterparty,
-		Profiles: journal.Profiles{Holder: o.Holder.Profile(), Counterparty: o.Counterparty.Profile()},
+		Profiles: entry.Profiles{Holder: o.Holder.Profile(), Counterparty: o.Counterparty.Profile()},
 	}, err
 }
 
@@ -157,7 +158,7 @@ func isReserved(name string) bool {
 }
 
 // admit checks a new agreement, and gives it the holder's account.
-func (a Agreements) admit(ctx context.Context, owner tenant.Tenant, subject journal.Subject) error {
+func (a Agreements) admit(ctx context.Context, owner tenant.Tenant, subject entry.Subject) error {
 	switch isRaised, err := a.Client.WritesFormat(ctx, payment.CurrentFormat); {
 	case err != nil:
 		return err
@@ -189,7 +190,7 @@ func (a Agreements) admit(ctx context.Context, owner tenant.Tenant, subject jour
 
 // claim keeps a late repeat from opening an agreement again after its retention, which would undo a cancellation. One that a restore has
 // lost has only what the recovery has recorded: its cancellation, or its holder.
-func (a Agreements) claim(ctx context.Context, tenant string, agreement *journal.Agreement) error {
+func (a Agreements) claim(ctx context.Context, tenant string, agreement *entry.Agreement) error {
 	entries, err := pinned(ctx, openings(a.Client, tenant, agreement.ID))
 	if err != nil {
 		return err
@@ -208,12 +209,12 @@ func (a Agreements) claim(ctx context.Context, tenant string, agreement *journal
 }
 
 // holderEntry has only a hash of the account, because its register is kept for ever.
-func holderEntry(a *journal.Agreement) string {
+func holderEntry(a *entry.Agreement) string {
 	return fmt.Sprintf("%s%.16x", entryHolder, intake.Hash([]byte(a.ID+"\x00"+a.Account)))
 }
 
 // KeepHolder lets an agreement that a restore has lost be opened again only for its first account. It is idempotent.
-func KeepHolder(ctx context.Context, engine register.Engine, tenant string, a *journal.Agreement) error {
+func KeepHolder(ctx context.Context, engine register.Engine, tenant string, a *entry.Agreement) error {
 	return openings(engine, tenant, a.ID).Append(ctx, register.Pin(), sdk.Append{Name: holderEntry(a), Variables: struct{}{}, Unique: true})
 }
 

@@ -17,6 +17,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/internal/rules/hooks"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/entry"
 	"github.com/payhub/payhub/internal/payment/journal"
 )
 
@@ -131,7 +132,7 @@ func (s *Service) awaitIfNew(ctx context.Context, p *payment.Payment) *payment.P
 	if hasOutcome(p) || payment.Age(p.History.AcceptedAt, s.Orders.Now().UnixMilli()) > quickPayment {
 		return p
 	}
-	view, err := s.Client.Await(ctx, journal.KeyOf(p.Terms), quickPayment)
+	view, err := s.Client.Await(ctx, entry.KeyOf(p.Terms), quickPayment)
 	if err != nil { // The next delivery reads it again.
 		return p
 	}

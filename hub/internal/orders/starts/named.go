@@ -16,6 +16,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/rules/hooks"
 	"github.com/payhub/payhub/hub/internal/rules/velocity"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/entry"
 	"github.com/payhub/payhub/internal/payment/journal"
 )
 
@@ -61,7 +62,7 @@ func (s *Service) readParent(ctx context.Context, job Job, r Request) (n namedSt
 		n.scope = payment.FlowScope(n.parent)
 		return n, nil
 	}
-	subject, found := journal.SubjectOfJob(job.JobInfo, n.view)
+	subject, found := entry.SubjectOfJob(job.JobInfo, n.view)
 	if !found || subject.Hook != contract.HookCommitted {
 		return n, errNoNamedGrant
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/records/refund"
 	"github.com/payhub/payhub/hub/internal/records/register"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/entry"
 	"github.com/payhub/payhub/internal/payment/journal"
 	"github.com/payhub/payhub/internal/payment/lineage"
 )
@@ -166,7 +167,7 @@ func (s *Service) authorityOf(ctx context.Context, job Job, r Request) (authorit
 	if parent := journal.WithLegs(root); parent != nil {
 		return s.creditOf(parent, root), nil
 	}
-	if _, isAgreement := journal.AgreementIn(root); isAgreement {
+	if _, isAgreement := entry.AgreementIn(root); isAgreement {
 		return s.agreementOf(job, root)
 	}
 	if r.Grant != "" {

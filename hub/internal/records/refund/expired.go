@@ -9,6 +9,7 @@ import (
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/hub/internal/records/archive"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/entry"
 	"github.com/payhub/payhub/internal/payment/journal"
 )
 
@@ -34,7 +35,7 @@ func (s *Service) findRecorded(ctx context.Context, tenantID, id string) (*Book,
 
 // OfRecorded returns the refunds of a payment with legs that was read from the operations store, with its late returns.
 func (s *Service) OfRecorded(ctx context.Context, p *payment.Payment) (*Book, error) {
-	view, err := s.engine.Lookup(ctx, journal.KeyOf(p.Terms))
+	view, err := s.engine.Lookup(ctx, entry.KeyOf(p.Terms))
 	if current := journal.WithLegs(view); err == nil && current != nil {
 		return s.Of(current, view), nil
 	}

@@ -23,6 +23,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/records/archive"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/entry"
 	"github.com/payhub/payhub/internal/payment/journal"
 )
 
@@ -114,7 +115,7 @@ func (s *Service) FindOriginal(ctx context.Context, drawing payment.Terms) (*Boo
 
 // Of returns the refunds of a payment with legs that was read from the engine.
 func (s *Service) Of(p *payment.Payment, view sdk.InstanceView) *Book {
-	b := &Book{Original: p, service: s, key: journal.KeyOf(p.Terms), variables: view.Variables}
+	b := &Book{Original: p, service: s, key: entry.KeyOf(p.Terms), variables: view.Variables}
 	b.read(view)
 	return b
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/records/inboxkey"
 	"github.com/payhub/payhub/internal/payment"
-	"github.com/payhub/payhub/internal/payment/journal"
+	"github.com/payhub/payhub/internal/payment/entry"
 )
 
 // MessageOpenReturn is the name of a message that no flow waits for, so it goes to the exception queue.
@@ -20,7 +20,7 @@ const MessageOpenReturn = "rail.return"
 
 // ExceptionOf returns the message about a return that is open for a problem.
 func ExceptionOf(p *payment.Payment, r payment.Return, problem string) contract.Inbound {
-	t, key := p.Terms, journal.KeyOf(p.Terms)
+	t, key := p.Terms, entry.KeyOf(p.Terms)
 	texts := map[string]string{"reason": problem, "providerReference": r.ID, "returned": r.Amount.String()}
 	variables, _ := json.Marshal(texts) // Strings always have a JSON form.
 	facts := contract.Facts{State: "returned"}

@@ -9,7 +9,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/payhub/payhub/internal/payment"
-	"github.com/payhub/payhub/internal/payment/journal"
+	"github.com/payhub/payhub/internal/payment/entry"
 )
 
 // Unstarted is a committed hook that cannot start until its tenant has deployed a process for it.
@@ -22,7 +22,7 @@ func (s Screener) StartCommitted(ctx context.Context, p *payment.Payment) (unsta
 		return nil, err
 	}
 	for _, call := range p.Terms.CommittedHooks() {
-		failure := s.start(ctx, journal.KeyOfCommittedHook(p, call), journal.SubjectOfHook(p, call).Open(), call, request)
+		failure := s.start(ctx, entry.KeyOfCommittedHook(p, call), entry.SubjectOfHook(p, call).Open(), call, request)
 		switch status.Code(failure) {
 		case codes.NotFound:
 			unstarted = append(unstarted, Unstarted{call.Tenant, NotDeployed(call)})

@@ -14,6 +14,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/connectors/sdk/trace"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment/entry"
 	"github.com/payhub/payhub/internal/payment/journal"
 	"github.com/payhub/payhub/internal/payment/public"
 	"github.com/payhub/payhub/internal/platform/fastjson"
@@ -77,7 +78,7 @@ func Notify(ctx context.Context, engine Engine, now time.Time, n contract.Notifi
 		Variables: withTraceOf(view, map[string]any{"payment": outcome, "role": n.Role}),
 	}
 	if p.Terms.Ruleset().Products {
-		once.Journal = journal.SubjectOfHook(p, call).Open()
+		once.Journal = entry.SubjectOfHook(p, call).Open()
 	}
 	if _, _, err = engine.CreateOnce(ctx, once); status.Code(err) == codes.NotFound {
 		err = &BindingError{NotDeployed(call)}

@@ -15,7 +15,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/internal/payment"
-	"github.com/payhub/payhub/internal/payment/journal"
+	"github.com/payhub/payhub/internal/payment/entry"
 )
 
 // apiScreening is the namespace of the idempotency keys of the hook processes that a [Screener] starts.
@@ -65,7 +65,7 @@ type Screener struct {
 type instanceOf func(contract.HookCall) (id string, _ *sdk.Journal)
 
 // journalOf returns the journal of a hook's separate instance. Before data format 9 that has no subject.
-func journalOf(subject journal.Subject, terms payment.Terms) *sdk.Journal {
+func journalOf(subject entry.Subject, terms payment.Terms) *sdk.Journal {
 	if terms.Ruleset().Products || len(terms.Products) > 0 {
 		return subject.Open()
 	}
@@ -86,7 +86,7 @@ func (s Screener) Screen(ctx context.Context, p *payment.Payment, l *payment.Leg
 	run, err := s.run(ctx, request, func(c contract.HookCall) (string, *sdk.Journal) {
 		process := sha256.Sum256([]byte(c.Process)) // a further tenant may bind another one meanwhile
 		id := fmt.Sprintf("%s:%d:%s:%s:%.8x", p.Terms.TransactionID, p.History.AcceptedAt, c.Role, payment.Fingerprint(p, l), process[:])
-		return id, journalOf(journal.SubjectOfHook(p, c), p.Terms)
+		return id, journalOf(entry.SubjectOfHook(p, c), p.Terms)
 	})
 	return run.Result, err
 }
@@ -120,7 +120,7 @@ func (s Screener) Quote(
 		return contract.HookRun{}, err
 	}
 	return s.run(ctx, request, func(c contract.HookCall) (string, *sdk.Journal) {
-		return "quote:" + id, journalOf(journal.SubjectOfQuote(c, terms.Amount.Currency), terms)
+		return "quote:" + id, journalOf(entry.SubjectOfQuote(c, terms.Amount.Currency), terms)
 	})
 }
 

@@ -7,7 +7,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/payment"
-	"github.com/payhub/payhub/internal/payment/journal"
+	"github.com/payhub/payhub/internal/payment/entry"
 )
 
 const entryReturned = "returned"
@@ -47,7 +47,7 @@ func (l Limits) Free(ctx context.Context, p *payment.Payment, r payment.Return) 
 	back := returned{ID: r.TransactionID, Amount: r.Amount, Whole: r.Amount.Minor >= left}
 	back.Amount.Minor = min(back.Amount.Minor, left)
 	for period := range Periods {
-		if err := l.chainOf(p, payer.PartyAccount(), period).free(ctx, journal.KeyOf(p.Terms), back); err != nil {
+		if err := l.chainOf(p, payer.PartyAccount(), period).free(ctx, entry.KeyOf(p.Terms), back); err != nil {
 			return err
 		}
 	}
@@ -63,7 +63,7 @@ func (l Limits) Forget(ctx context.Context, p *payment.Payment, account string) 
 	}
 	back := returned{ID: p.Terms.TransactionID, Amount: claimed, Whole: true}
 	for _, limit := range l.List {
-		if err := l.chainOf(p, account, limit.Period).free(ctx, journal.KeyOf(p.Terms), back); err != nil {
+		if err := l.chainOf(p, account, limit.Period).free(ctx, entry.KeyOf(p.Terms), back); err != nil {
 			return err
 		}
 	}

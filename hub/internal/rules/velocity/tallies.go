@@ -18,6 +18,7 @@ import (
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/records/register"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/entry"
 	"github.com/payhub/payhub/internal/payment/journal"
 	"github.com/payhub/payhub/internal/payment/partyid"
 )
@@ -97,7 +98,7 @@ func (q Query) Count(ctx context.Context, tenant string, p *payment.Payment, now
 		return contract.Tally{}, err
 	}
 	state := p.Status().State
-	own := member{Payment: journal.KeyOf(p.Terms), Amount: amount, IsCommitted: state == contract.Committed}
+	own := member{Payment: entry.KeyOf(p.Terms), Amount: amount, IsCommitted: state == contract.Committed}
 	counts := p.Terms.RefundOf == "" && state != contract.Aborted
 
 	// Earlier releases counted each spelling of a phone number apart, and those payments are still in the window.
@@ -244,7 +245,7 @@ func (at *position) mayCountAgain(ctx context.Context, p *payment.Payment) (bool
 		if call.Tenant != at.tenant {
 			continue
 		}
-		switch view, err := at.Engine.Lookup(ctx, journal.KeyOfCommittedHook(p, call)); {
+		switch view, err := at.Engine.Lookup(ctx, entry.KeyOfCommittedHook(p, call)); {
 		case errors.Is(err, sdk.ErrNotFound):
 		case err != nil || !view.Ended:
 			return true, err

@@ -17,6 +17,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/entry"
 	"github.com/payhub/payhub/internal/payment/journal"
 )
 
@@ -78,7 +79,7 @@ func paymentOf(tenant string, id any, minor int64) *payment.Payment {
 func (c *counter) wait(p *payment.Payment) *payment.Payment {
 	terms, _ := json.Marshal(p.Terms)
 	first := sdk.JournalEntry{Sequence: 1, Kind: record.JournalClient, Name: payment.EntryTerms, Variables: terms}
-	c.waiting.Store(journal.KeyOf(p.Terms), sdk.InstanceView{Journal: []sdk.JournalEntry{first}})
+	c.waiting.Store(entry.KeyOf(p.Terms), sdk.InstanceView{Journal: []sdk.JournalEntry{first}})
 	return p
 }
 

@@ -22,6 +22,7 @@ import (
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/records/register"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/entry"
 	"github.com/payhub/payhub/internal/payment/journal"
 )
 
@@ -104,7 +105,7 @@ func (l Limits) apply(
 		return nil, err
 	}
 	for _, period := range []Period{"hour", "day", "week", "month", Ever} {
-		c := claim{Payment: journal.KeyOf(p.Terms), Amount: amount}
+		c := claim{Payment: entry.KeyOf(p.Terms), Amount: amount}
 		c.Limits = slices.DeleteFunc(l.of(payer), func(limit Limit) bool { return limit.Period != period })
 		if !slices.ContainsFunc(l.List, func(limit Limit) bool { return limit.Period == period && limit.covers(amount) }) {
 			continue

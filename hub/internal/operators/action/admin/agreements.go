@@ -8,7 +8,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/operators/action"
 	"github.com/payhub/payhub/internal/ops"
-	"github.com/payhub/payhub/internal/payment/journal"
+	"github.com/payhub/payhub/internal/payment/entry"
 )
 
 // activeAgreements returns one more of a creator's agreements than an action can stop, if there are that many.
@@ -36,7 +36,7 @@ func (k *Kinds) cancelAgreement(ctx context.Context, a contract.OperatorAction, 
 	if err != nil && !errors.Is(err, sdk.ErrNotFound) {
 		return contract.ActionItem{}, err
 	}
-	if s, found := journal.AgreementIn(view); !found || s.Tenant != t.Tenant || s.Agreement.CreatedBy != a.Reference {
+	if s, found := entry.AgreementIn(view); !found || s.Tenant != t.Tenant || s.Agreement.CreatedBy != a.Reference {
 		return action.Failed("the engine no longer has the agreement").Stating(contract.Fact{Code: "agreement-gone"}), nil
 	}
 	switch state, err := k.Orders.Agreements.Cancel(ctx, view); {

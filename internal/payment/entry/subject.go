@@ -1,6 +1,7 @@
-package journal
+package entry
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/json"
@@ -19,6 +20,11 @@ const entrySubject = "subject"
 
 // apiCommitted is the namespace of the idempotency keys of committed hooks.
 const apiCommitted = "hook.committed"
+
+// Engine finds instances by their idempotency keys; *sdk.Client is one.
+type Engine interface {
+	Lookup(ctx context.Context, key sdk.OnceKey) (sdk.InstanceView, error)
+}
 
 // Subject names what a separate instance runs for. Only the hub can open a journal, so it is the proof of a job's tenant and side.
 type Subject struct {
@@ -101,6 +107,11 @@ func (s Subject) ReadPayment(ctx context.Context, engine Engine) (*payment.Payme
 		return p, view, nil
 	}
 	return nil, view, nil
+}
+
+// KeyOf returns the idempotency key that the terms of a payment with legs have recorded.
+func KeyOf(terms payment.Terms) sdk.OnceKey {
+	return sdk.OnceKey{Tenant: cmp.Or(terms.Key.Tenant, terms.Owner()), API: terms.Key.API, Key: cmp.Or(terms.Key.ID, terms.TransactionID)}
 }
 
 // KeyOfParent returns the idempotency key of a payment that another one, or a subject, names.

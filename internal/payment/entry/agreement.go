@@ -1,13 +1,10 @@
-package journal
+package entry
 
 import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/payment"
 )
-
-// APIProcess is the namespace of the keys with which callers start granted processes and open agreements.
-const APIProcess = "process.start"
 
 // Agreement is the part of a [Subject] that an agreement has. Its parties are under keys that exports mask.
 type Agreement struct {
@@ -31,16 +28,6 @@ type Agreement struct {
 type Profiles struct {
 	Holder       payment.Profile `json:"holder,omitzero"`
 	Counterparty payment.Profile `json:"counterparty,omitzero"`
-}
-
-// KeyOfProcess returns the idempotency key of the instance that a caller starts. Its Key is the id of an agreement.
-func KeyOfProcess(tenant, process, callersKey string) sdk.OnceKey {
-	return KeyOfAgreement(tenant, TransactionID(tenant, process, callersKey))
-}
-
-// KeyOfAgreement returns the idempotency key of the agreement with an id.
-func KeyOfAgreement(tenant, id string) sdk.OnceKey {
-	return sdk.OnceKey{Tenant: tenant, API: APIProcess, Key: id}
 }
 
 // AgreementIn returns the subject of an instance, and reports whether that is an agreement.
