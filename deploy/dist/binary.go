@@ -22,9 +22,12 @@ var glibc = regexp.MustCompile(`^(lib(c|m|dl|pthread|resolv)\.so|ld-linux)`)
 // systemFile is a file of an installed Debian package.
 type systemFile struct{ path, pkg, version string }
 
+// debianCompiler finds and links the libraries. Another compiler on the PATH brings its own C++ library, which no package accounts for.
+const debianCompiler = "/usr/bin/gcc"
+
 // findLibrary locates a library as the C compiler does.
 func findLibrary(name string) (f systemFile, err error) {
-	if f.path, err = run("cc", "-print-file-name="+name); err != nil || !filepath.IsAbs(f.path) {
+	if f.path, err = run(debianCompiler, "-print-file-name="+name); err != nil || !filepath.IsAbs(f.path) {
 		return f, fmt.Errorf("%s is not installed (run make setup)", name)
 	}
 	return owned(filepath.Clean(f.path))
@@ -62,7 +65,8 @@ func (r *release) link() error {
 		}
 		r.linked, flags = append(r.linked, f), flags+" -l"+name
 	}
-	ldflags := fmt.Sprintf("-s -w -buildid= -X github.com/payhub/payhub/hub/internal/cli.linkedVersion=%s -extldflags '%s -lm'", r.version, flags)
+	ldflags := fmt.Sprintf("-s -w -buildid= -X github.com/payhub/payhub/hub/internal/cli.linkedVersion=%s -extld %s -extldflags '%s -lm'",
+		r.version, debianCompiler, flags)
 	if _, err := run("go", "build", "-trimpath", "-pgo="+r.profile, "-ldflags", ldflags, "-o", r.binaryPath(), "./cmd/payhub"); err != nil {
 		return err
 	}
