@@ -38,8 +38,8 @@ func hangs(ctx context.Context, building func() bool) bool {
 	return true
 }
 
-// buildTool matches /proc/PID/stat of a compiler or linker, and captures its process group.
-var buildTool = regexp.MustCompile(`^\d+ \((?:compile|link|asm|cgo|vet|gcc)\) \S \d+ (\d+) `)
+// buildTool matches /proc/PID/stat of a compiler or linker, and captures its process group. The name of gcc varies, but not that of cc1.
+var buildTool = regexp.MustCompile(`^\d+ \((?:compile|link|asm|cgo|vet|cc1)\) \S \d+ (\d+) `)
 
 func isBuilding(group int) bool {
 	processes, _ := filepath.Glob("/proc/[0-9]*/stat") // The pattern is well-formed.
