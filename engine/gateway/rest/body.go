@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/internal/platform/jsonfield"
 	"github.com/payhub/payhub/internal/platform/jsonlimit"
 )
 
@@ -50,9 +51,11 @@ func decode(text []byte, into any) error {
 	case errors.As(err, &refused):
 		return refused
 	case errors.As(err, &wrong) && wrong.Type == reflect.TypeFor[unsupported]():
-		return invalid("%s is not supported: leave it out", wrong.Field)
-	case errors.As(err, &wrong) && wrong.Field != "":
-		return invalid("%s is a %s, which does not fit", wrong.Field, wrong.Value)
+		return invalid("%s is not supported: leave it out", jsonfield.Misfit(text, into))
+	case errors.As(err, &wrong):
+		if field := jsonfield.Misfit(text, into); field != "" {
+			return invalid("%s is a %s, which does not fit", field, wrong.Value)
+		}
 	case errors.Is(err, io.ErrUnexpectedEOF):
 		return invalid("the body is not JSON: it ends too early")
 	}
@@ -63,7 +66,7 @@ func decode(text []byte, into any) error {
 // which clients send by default.
 type unsupported struct{}
 
-// UnmarshalJSON implements json.Unmarshaler. The decoder adds the field's name to the error.
+// UnmarshalJSON implements json.Unmarshaler.
 func (unsupported) UnmarshalJSON(text []byte) error {
 	if empty(text) || string(text) == "false" || string(text) == "0" {
 		return nil

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/hub/internal/operators/action"
+	"github.com/payhub/payhub/internal/platform/jsonfield"
 	"github.com/payhub/payhub/internal/platform/jsonlimit"
 )
 
@@ -47,7 +48,7 @@ func (r *request) readWithin(limit int64, shape jsonlimit.Limits, into any) erro
 	d := json.NewDecoder(bytes.NewReader(text))
 	d.DisallowUnknownFields()
 	if err := d.Decode(into); err != nil {
-		return wrong("invalid request body: %s", strings.TrimPrefix(mistake(err), "json: "))
+		return wrong("invalid request body: %s", strings.TrimPrefix(mistake(err, text, into), "json: "))
 	}
 	if _, err := d.Token(); err != io.EOF {
 		return wrong("the body has data after the JSON object")
@@ -56,11 +57,11 @@ func (r *request) readWithin(limit int64, shape jsonlimit.Limits, into any) erro
 }
 
 // mistake words an error of JSON without the value that it is about.
-func mistake(err error) string {
+func mistake(err error, text []byte, into any) string {
 	var kind *json.UnmarshalTypeError
 	switch {
 	case errors.As(err, &kind):
-		return fmt.Sprintf("%s must not be a JSON %s", kind.Field, strings.Fields(kind.Value + " value")[0])
+		return fmt.Sprintf("%s must not be a JSON %s", jsonfield.Misfit(text, into), strings.Fields(kind.Value + " value")[0])
 	case errors.Is(err, io.EOF):
 		return "it is empty"
 	case errors.Is(err, io.ErrUnexpectedEOF):

@@ -10,6 +10,7 @@ import (
 	"regexp"
 
 	"github.com/payhub/payhub/hub/internal/orders/intake"
+	"github.com/payhub/payhub/internal/platform/jsonfield"
 )
 
 // Decode reads a canonical object into a pointer, and ignores unknown fields. If decoded is false, the value must not be validated further.
@@ -18,7 +19,8 @@ func Decode(body []byte, into any) (v intake.Violations, decoded bool) {
 	var wrong *json.UnmarshalTypeError
 	switch {
 	case errors.As(err, &wrong):
-		v.Add(intake.Malformed, intake.Field(cmp.Or(wrong.Field, "the body")), "must be %s, and is a JSON %s", kindOf(wrong), wrong.Value)
+		field := cmp.Or(jsonfield.Misfit(body, into), "the body")
+		v.Add(intake.Malformed, intake.Field(field), "must be %s, and is a JSON %s", kindOf(wrong), wrong.Value)
 	case err != nil:
 		v.Add(intake.Unreadable, "the body", "cannot be read")
 	default:
