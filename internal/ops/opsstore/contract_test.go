@@ -85,6 +85,7 @@ var arguments = map[string][]any{
 	"Reconciliations.Get": {"run"}, "Reconciliations.Breaks": {"run"}, "Reconciliations.HeldFile": {"run"},
 	"Reconciliations.InboxKey": {"break"}, "BreakCases.Get": {"break"}, "Statements.RowsOf": {"run", int64(0)}, "Days.Items": {"run", 0},
 	"WebhookQueue.Resend": {"event"}, "WebhookQueue.Of": {"event"}, "WebhookQueue.List": {ops.DeliveryPending},
+	"Store.ModelFile":            {ops.ModelVersion{Kind: "process", Key: partitionOne + 1}},
 	"Reconciliations.Save":       {[]ops.Break{{Number: 9, Fingerprint: "saved"}}},
 	"Store.Variables":            {ops.VariableFilter{InstanceKey: partitionOne + 3000}},
 	"Finder.BatchOperationItems": {ops.Terms{All: []ops.Term{{Field: "batchOperationKey", Operator: ops.Equal, Values: []any{"none"}}}}},

@@ -153,9 +153,14 @@ func interrupted(t *testing.T, address, reason string, destroy, mend func() erro
 	must(err)
 	exportSome(records[half:])
 	must(destroy())
-	for range 3 {
-		if _, err := e.Flush(ctx); !errors.Is(err, ops.ErrUnavailable) || !strings.Contains(err.Error(), reason) {
+	// A connection that was open can only say that it broke, and each such one fails once.
+	for attempt, named := 1, 0; named < 3; attempt++ {
+		_, err := e.Flush(ctx)
+		if !errors.Is(err, ops.ErrUnavailable) || attempt > 10 {
 			t.Fatalf("%v: it should say that the database is unavailable, and %q", err, reason)
+		}
+		if strings.Contains(err.Error(), reason) {
+			named++
 		}
 	}
 	must(mend())
