@@ -313,6 +313,9 @@ func (d *Driver) pass(wait time.Duration) {
 		if wait <= 0 {
 			return
 		}
+		if skip > 24*time.Hour { // The hub may forget a payment during such a wait.
+			d.listPayments()
+		}
 		d.skipped.Add(int64(min(skip, wait)))
 		d.hub.Skip(min(skip, wait))
 		wait -= skip

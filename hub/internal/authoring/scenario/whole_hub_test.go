@@ -1,6 +1,7 @@
 package scenario_test
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -9,14 +10,20 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
 	"github.com/go-jose/go-jose/v4"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+	"google.golang.org/protobuf/proto"
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/engine/enginepb"
 	"github.com/payhub/payhub/hub/internal/authoring/scenario"
 	"github.com/payhub/payhub/hub/internal/cli/flowtest"
 	"github.com/payhub/payhub/hub/internal/server"
@@ -52,6 +59,26 @@ func must(t *testing.T, err error) {
 	}
 }
 
+// rememberLookups lets a case check a payment that has passed the hub's retention, as it was last seen.
+func rememberLookups() sdk.ClientOption {
+	var seen sync.Map
+	remember := func(ctx context.Context, method string, in, out any, c *grpc.ClientConn, call grpc.UnaryInvoker, o ...grpc.CallOption) error {
+		err := call(ctx, method, in, out, c, o...)
+		request, isLookup := in.(*enginepb.LookupRequest)
+		if !isLookup {
+			return err
+		}
+		if err == nil {
+			seen.Store(request.String(), out)
+		} else if last, found := seen.Load(request.String()); found && status.Code(err) == codes.NotFound {
+			proto.Merge(out.(proto.Message), last.(proto.Message))
+			return nil
+		}
+		return err
+	}
+	return sdk.WithGRPC(grpc.WithChainUnaryInterceptor(remember))
+}
+
 // startHub gives the hub the case's account systems directly, unless adapterOf returns the URL of an HTTP adapter for each.
 func startHub(t *testing.T, driver *scenario.Driver, flows string, adapterOf func(ams.System) string) scenario.WholeHub {
 	openRail := func(server.RailEntry, map[string]any) (rail.Rail, error) { return driver.Rail(), nil }
@@ -73,7 +100,7 @@ func startHub(t *testing.T, driver *scenario.Driver, flows string, adapterOf fun
 		access = withAccessControl(t)
 	}
 	hub := dev.Start(t, "", append([]string{"--config", file, "--flows", flows}, access.flags...)...)
-	client, err := hubtest.Dial(hub.Addresses.GRPC, access.options...)
+	client, err := hubtest.Dial(hub.Addresses.GRPC, append(access.options, rememberLookups())...)
 	must(t, err)
 	t.Cleanup(func() { client.Close() })
 	return scenario.WholeHub{
