@@ -90,7 +90,7 @@ func (p *Payment) applyRestore(e Entry) error {
 	}
 	if p.Terms.Ruleset().StableEvents {
 		p.History.SkippedVersions += versionsPerRestore
-		p.History.MayHaveEnded = p.Status().State != contract.InDoubt // An earlier doubt is not announced again.
+		p.History.MayHaveEnded = p.Terms.Ruleset().NewOutcomeAfterDoubt || p.Status().State != contract.InDoubt
 	}
 	before := cmp.Or(p.Restore, &Restore{})
 	p.requireAudit(e, at)

@@ -84,6 +84,9 @@ type restoreRules struct {
 	StopsAfterRestore bool
 	// StableEvents keeps the id of an outcome's event across a restore, and lets the versions after it exceed the lost ones.
 	StableEvents bool
+	// NewOutcomeAfterDoubt gives a new id to the outcome of a payment that was in doubt in the backup. It may announce another state
+	// first, which receivers would keep if they dropped the outcome as a copy of a lost one.
+	NewOutcomeAfterDoubt bool
 }
 
 var rulesets = func() map[RulesVersion]Ruleset {
@@ -113,7 +116,7 @@ var rulesets = func() map[RulesVersion]Ruleset {
 	fifth.Grants, fifth.ThrottledPrompts = true, true
 
 	current := fifth
-	current.Products = true
+	current.Products, current.NewOutcomeAfterDoubt = true, true
 	return map[RulesVersion]Ruleset{
 		FirstRules: {}, SecondRules: second, ThirdRules: third, FourthRules: fourth, FifthRules: fifth, CurrentRules: current,
 	}
