@@ -130,10 +130,12 @@ func hookStarts(p *payment) (all []grantedStart) {
 
 // hasRunItsHooks reports whether the committed hooks of a COMMITTED payment were certainly due. Unlike a flow, they follow a late success.
 func (w *world) hasRunItsHooks(p *payment) bool {
-	restsOnOperator := func(o *operation) bool {
-		return w.transferOf(o) == p.transfer() && (o.isMute || o.paid == nil && o.state != rejected)
+	own := filter(w.rail.operations, func(o *operation) bool { return w.transferOf(o) == p.transfer() })
+	isPaid := slices.ContainsFunc(own, func(o *operation) bool { return o.paid != nil })
+	restsOnOperator := func(o *operation) bool { // An operator has overruled a rejection, unless another rail has paid.
+		return o.isMute || o.paid == nil && (o.state != rejected || !isPaid)
 	}
-	return !w.mayLackHooks[p.ID] && w.postedBy(p)[suspense] == 0 && !slices.ContainsFunc(w.rail.operations, restsOnOperator)
+	return !w.mayLackHooks[p.ID] && w.postedBy(p)[suspense] == 0 && !slices.ContainsFunc(own, restsOnOperator)
 }
 
 func (w *world) judgeProducts() {
