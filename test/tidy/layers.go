@@ -118,7 +118,8 @@ var layers = []layer{
 	}},
 	{"engine/gateway/actuator", []string{"engine/backup", "engine/node", "engine/cluster/placement"}},
 	{"engine/gateway", []string{
-		"engine/cluster", "engine/record", "engine/gatewaypb", "engine/enginepb", "internal/platform/certificate", "internal/platform/jsonlimit",
+		"engine/cluster", "engine/record", "engine/gatewaypb", "engine/enginepb", "internal/platform/certificate",
+		"internal/platform/jsonfield", "internal/platform/jsonlimit",
 		"internal/platform/retry",
 	}},
 	{"internal/platform", nil},
