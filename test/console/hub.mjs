@@ -185,9 +185,13 @@ export async function late(scheme) {
   return { id, key };
 }
 
+// The list lags behind the engine, so it may still show an approved action as waiting.
+const approved = new Set();
+
 /** Approves the pending action that has a reason, as a second operator. */
 export async function approve(reason) {
   const pending = await eventually('the action is pending', async () =>
-    (await call('GET', '/api/v1/actions?state=WAITING')).items.find(a => a.action.reason === reason));
+    (await call('GET', '/api/v1/actions?state=WAITING')).items.find(a => a.action.reason === reason && !approved.has(a.action.id)));
+  approved.add(pending.action.id);
   await call('POST', `/api/v1/actions/${pending.action.id}/approve`, { reason: 'checked' }, { 'X-Operator': 'grace' });
 }
