@@ -44,27 +44,32 @@ func (b *bench) payBatch(ctx context.Context, s *payhub, c *payer, id string, ro
 	}
 	return nodes{s}.exported(ctx, func() (result, error) {
 		began, cpu := time.Now(), s.cpu()
-		var created struct{ PollingPath string }
-		if err := c.call(ctx, http.MethodPost, c.bases[0]+batchFiles, id, string(body), &created); err != nil {
+		if err := c.payBatch(ctx, id, body, rows); err != nil {
 			return result{}, err
 		}
-		for {
-			var summary struct{ Successful, Ongoing int }
-			if err := c.call(ctx, http.MethodGet, c.bases[0]+created.PollingPath, id, "", &summary); err != nil {
-				return result{}, err
-			}
-			if summary.Successful == rows {
-				b.say("a batch of %d took %v, in at most %.0f MB", rows, time.Since(began).Round(time.Second), s.status("VmHWM"))
-				return result{perSecond: float64(rows) / time.Since(began).Seconds(), cpu: milliseconds(s.cpu()-cpu) / float64(rows)}, nil
-			}
-			if summary.Ongoing == 0 {
-				return result{}, fmt.Errorf("only %d rows were paid", summary.Successful)
-			}
-			if err := pause(ctx, 500*time.Millisecond); err != nil {
-				return result{}, err
-			}
-		}
+		b.say("a batch of %d took %v, in at most %.0f MB", rows, time.Since(began).Round(time.Second), s.status("VmHWM"))
+		return result{perSecond: float64(rows) / time.Since(began).Seconds(), cpu: milliseconds(s.cpu()-cpu) / float64(rows)}, nil
 	})
+}
+
+// payBatch uploads a file and waits until all its rows are paid.
+func (c *payer) payBatch(ctx context.Context, id string, body []byte, rows int) error {
+	var created struct{ PollingPath string }
+	if err := c.call(ctx, http.MethodPost, c.bases[0]+batchFiles, id, string(body), &created); err != nil {
+		return err
+	}
+	for {
+		var summary struct{ Successful, Ongoing int }
+		if err := c.call(ctx, http.MethodGet, c.bases[0]+created.PollingPath, id, "", &summary); err != nil || summary.Successful == rows {
+			return err
+		}
+		if summary.Ongoing == 0 {
+			return fmt.Errorf("only %d rows were paid", summary.Successful)
+		}
+		if err := pause(ctx, 500*time.Millisecond); err != nil {
+			return err
+		}
+	}
 }
 
 // batchOf returns a batch of payments of a cent, as JSON. Each row counts as a caller of its own.

@@ -53,6 +53,7 @@ var groups = []group{
 	{"runaway", "payments/s beside a faulty model that never ends", measureRunaway},
 	{"replicated", "Fineract payments/s with three replicas, against one node", measureReplicatedPayments},
 	{"production", "three nodes from payhub init with PostgreSQL, against the last release: the basis of sizing", measureProduction},
+	{"database", "what a mix of payments costs PostgreSQL and those three nodes, against the last release", measureDatabase},
 	{"aged", "those three nodes after 20,000 payments and after -aged, against a new cluster and the last release; sizes", measureAged},
 	{"statements", "SQL statements for a payment of those three nodes under 32 callers", measureStatements},
 	{"six-nodes", "what each of six nodes from payhub init does for a payment, against each of three, at the same rate", measureSixNodes},

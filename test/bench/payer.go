@@ -82,9 +82,16 @@ func (c *payer) body(caller int) string {
 
 // pay is one, and also returns the payment's id.
 func (c *payer) pay(ctx context.Context, caller int, key string) (string, error) {
-	payments := c.bases[caller%len(c.bases)] + c.entrance.path
 	var shown shownPayment
-	err := c.call(ctx, http.MethodPost, payments, key, c.body(caller), &shown)
+	if err := c.call(ctx, http.MethodPost, c.bases[caller%len(c.bases)]+c.entrance.path, key, c.body(caller), &shown); err != nil {
+		return "", err
+	}
+	return c.await(ctx, caller, key, shown)
+}
+
+// await polls a payment until it has ended, and returns its id.
+func (c *payer) await(ctx context.Context, caller int, key string, shown shownPayment) (_ string, err error) {
+	payments := c.bases[caller%len(c.bases)] + c.entrance.path
 	for err == nil && shown.isOpen() {
 		if shown.state() != "" { // The POST of /channel does not wait, and has no state.
 			err = pause(ctx, lookAgain)

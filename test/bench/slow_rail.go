@@ -22,9 +22,7 @@ func measureSlowRail(ctx context.Context, b *bench) error {
 	rail := &slowRail{}
 	adapter := httptest.NewServer(rail)
 	defer adapter.Close()
-	rails := fmt.Sprintf("rails: [{id: bank, kind: http, url: %q}]", adapter.URL)
-	edit := withTenantSettings(rails, `routes: [{prefix: "2547", rails: [bank]}]`)
-	now, released, err := installBoth(ctx, b, setup{edit: edit})
+	now, released, err := installBoth(ctx, b, withPayoutRail(adapter.URL))
 	if err != nil {
 		return err
 	}
@@ -44,6 +42,14 @@ func measureSlowRail(ctx context.Context, b *bench) error {
 	return nil
 }
 
+// withPayoutRail routes Kenyan numbers to an adapter.
+func withPayoutRail(url string) setup {
+	rails := fmt.Sprintf("rails: [{id: bank, kind: http, url: %q}]", url)
+	return setup{edit: withTenantSettings(rails, `routes: [{prefix: "2547", rails: [bank]}]`)}
+}
+
+const payoutCapabilities = `{"operations":["payout"],"idempotent":true}`
+
 // slowRail is an adapter that pays every payout after railLatency.
 type slowRail struct {
 	rows     arrivals
@@ -52,7 +58,7 @@ type slowRail struct {
 
 func (s *slowRail) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if r.URL.Path == "/capabilities" {
-		fmt.Fprint(w, `{"operations":["payout"],"idempotent":true}`)
+		fmt.Fprint(w, payoutCapabilities)
 		return
 	}
 	body, err := io.ReadAll(r.Body)
