@@ -41,6 +41,7 @@ const (
 type Store struct {
 	database
 	options options
+	standby *standby // nil without one
 
 	lock       sync.Mutex // one writer at a time
 	writer     *sql.Conn  // nil before the first Apply, and after an error
@@ -70,6 +71,7 @@ type Store struct {
 
 type options struct {
 	retention time.Duration
+	standby   string
 	log       *slog.Logger
 	jobs      *periodic.Runner
 }
@@ -99,6 +101,12 @@ func Open(ctx context.Context, address string, chosen ...Option) (s *Store, err 
 	if isServer(address) {
 		if s.database, err = openPostgres(address); err != nil {
 			return nil, fmt.Errorf("operations store: %w", err)
+		}
+		if address := s.options.standby; address != "" {
+			s.standby = &standby{log: s.options.log, now: time.Now}
+			if s.standby.pool, err = s.openPool(address, askTime, readers); err != nil {
+				return nil, errors.Join(fmt.Errorf("operations store's standby: %w", err), s.read.Close(), s.write.Close())
+			}
 		}
 	} else {
 		if s.database, err = openSQLite(ctx, address); err != nil {
@@ -133,7 +141,11 @@ func (s *Store) Close() error {
 	if s.writer != nil {
 		s.writer.Close()
 	}
-	return errors.Join(s.read.Close(), s.write.Close())
+	var err error
+	if s.standby != nil {
+		err = s.standby.pool.Close()
+	}
+	return errors.Join(err, s.read.Close(), s.write.Close())
 }
 
 // migrationTimeout allows for a new index on years of payments.
@@ -197,6 +209,11 @@ func (s *Store) eachBy(ctx context.Context, run queryFunc, text string, args []a
 	defer cancel()
 	if err := s.ready(asking); err != nil {
 		return s.reason(ctx, asking, err)
+	}
+	if s.standby.serves(ctx) {
+		var release func()
+		run, release = s.standby.orPrimary(run)
+		defer release()
 	}
 	text, args = s.limit(ctx, text, args)
 	rows, err := run(asking, s.database, text, storableArgs(args))

@@ -262,6 +262,8 @@ type Operations struct {
 	Store     string        `koanf:"store"`
 	Source    string        `koanf:"source"`
 	Retention time.Duration `koanf:"retention"`
+	// Standby is the address of a PostgreSQL standby of Store, or empty.
+	Standby string `koanf:"standby"`
 	// Operators are common names of client certificates.
 	Operators []string `koanf:"operators"`
 	// FourEyes are the kinds of actions that a second person has to agree to within ApprovalTime.

@@ -15,7 +15,9 @@ import (
 
 // counterpartKeys are the node's settings that hold the URLs of counterparts. The OIDC issuer, the mail server and the webhook of
 // operations.notify need TLS without exception, and their own code checks that.
-var counterpartKeys = []string{"backup.store", "callbacks.url", "exporters", "hub.peers", "operations.store", "tracing.endpoint"}
+var counterpartKeys = []string{
+	"backup.store", "callbacks.url", "exporters", "hub.peers", "operations.store", "operations.standby", "tracing.endpoint",
+}
 
 // validatePlaintext rejects the node's own counterparts without TLS.
 func (l *Loaded) validatePlaintext(refuse func(key, format string, args ...any)) {

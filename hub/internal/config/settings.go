@@ -129,6 +129,7 @@ var settings = []Setting{
 	{"connectors.mail.password", "password at the mail server", text, ""},
 	{"connectors.webhook.key", "key that webhooks are signed with, at least 32 characters; empty sends none", text, ""},
 	{"operations.store", "operations store: sqlite, postgres://… or none", text, "sqlite"},
+	{"operations.standby", "postgres://… of a standby of the operations store, for lists, reports and exports", text, ""},
 	{"operations.source", "source of the operations store: engine, or kafka for the Kafka exporter's topics", text, "engine"},
 	{"operations.retention", "how long finished instances stay in the operations store; 0s is forever", duration, "0s"},
 	{"operations.operators", "common names that have the roles operator, approver, deployer and administrator", texts, []string{}},

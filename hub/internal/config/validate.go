@@ -164,6 +164,13 @@ func (l *Loaded) validateChoices(refuse func(key, format string, args ...any)) {
 	if store != "sqlite" && store != "none" && !strings.HasPrefix(store, "postgres://") {
 		refuse("operations.store", "is %q: must be sqlite, none or begin with postgres://", maskURL(store))
 	}
+	switch standby := l.Operations.Standby; {
+	case standby == "":
+	case !strings.HasPrefix(standby, "postgres://"):
+		refuse("operations.standby", "must begin with postgres://")
+	case !strings.HasPrefix(store, "postgres://"):
+		refuse("operations.standby", "needs an operations.store that begins with postgres://")
+	}
 	if store == "sqlite" && l.Engine.ClusterSize > 1 {
 		refuse("operations.store", "is sqlite, which serves one node: a cluster needs postgres://… or none")
 	}

@@ -20,7 +20,8 @@ func openStore(ctx context.Context, n *node) (*ops.Store, error) {
 		address = n.StoreAddress()
 		hint = "restore operations.db, or move it away: payments continue without it, and lists lack earlier ones"
 	}
-	store, err := ops.Open(ctx, address, ops.Retention(n.Operations.Retention), ops.Log(n.log), ops.Jobs(n.telemetry.Jobs))
+	store, err := ops.Open(ctx, address,
+		ops.Retention(n.Operations.Retention), ops.Standby(n.Operations.Standby), ops.Log(n.log), ops.Jobs(n.telemetry.Jobs))
 	if err != nil {
 		return nil, failed("start", err.Error(), hint)
 	}

@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"slices"
 
+	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/phee/dialect"
 )
 
@@ -71,13 +72,13 @@ func (a *API) routes() []route {
 func (a *API) lists(s subjects) []route {
 	return []route{
 		{"GET /api/v1/restrictions", a.listRestrictions},
-		{"GET /api/v1/overview", a.overview},
+		{"GET /api/v1/overview", onStandby(a.overview)},
 		{"GET /api/v1/work", a.countWork},
 		{"GET /api/v1/work/items", a.listWork},
-		{"GET /api/v1/money", a.showMoney},
-		{"GET /api/v1/search", a.search},
-		{"GET /api/v1/transfers", s.transfers.listTransfers},
-		{"GET /api/v1/transfers.csv", s.transfers.exportTransfers},
+		{"GET /api/v1/money", onStandby(a.showMoney)},
+		{"GET /api/v1/search", onStandby(a.search)},
+		{"GET /api/v1/transfers", onStandby(s.transfers.listTransfers)},
+		{"GET /api/v1/transfers.csv", onStandby(s.transfers.exportTransfers)},
 		{"GET /api/v1/transfers/{id}", s.transfers.showTransfer},
 		{"GET /api/v1/transfers/{id}/record", s.transfers.showRecord},
 		{"GET /api/v1/transfers/{id}/timeline", s.transfers.showTimeline},
@@ -85,7 +86,7 @@ func (a *API) lists(s subjects) []route {
 		{"GET /api/v1/receivables", a.listReceivables},
 		{"GET /api/v1/rejections", a.listRejections},
 		{"GET /api/v1/suspense", s.transfers.listSuspense},
-		{"GET /api/v1/instances", s.instances.listInstances},
+		{"GET /api/v1/instances", onStandby(s.instances.listInstances)},
 		{"GET /api/v1/instances/{key}", s.instances.showInstance},
 		{"GET /api/v1/instances/{key}/history", s.instances.showHistory},
 		{"GET /api/v1/instances/{key}/payment", s.instances.paymentOfInstance},
@@ -106,20 +107,28 @@ func (a *API) lists(s subjects) []route {
 		{"GET /api/v1/reconciliations", s.reconciliations.listReconciliations},
 		{"GET /api/v1/reconciliations/{id}", s.reconciliations.showReconciliation},
 		{"GET /api/v1/reconciliations/{id}/breaks", s.reconciliations.listBreaks},
-		{"GET /api/v1/reconciliations/{id}/report.csv", s.reconciliations.exportReconciliation},
+		{"GET /api/v1/reconciliations/{id}/report.csv", onStandby(s.reconciliations.exportReconciliation)},
 		{"GET /api/v1/breaks", s.breaks.listBreakCases},
 		{"GET /api/v1/breaks/{id}", s.breaks.showBreakCase},
 		{"GET /api/v1/booking-rules/{tenant}", s.breaks.listRules},
 		{"GET /api/v1/day-closes/{tenant}/{date}/items", s.dayCloses.listItems},
 		{"GET /api/v1/day-closes/{tenant}", s.dayCloses.listDayCloses},
 		{"GET /api/v1/day-closes/{tenant}/{date}", s.dayCloses.showDayClose},
-		{"GET /api/v1/day-closes/{tenant}/{date}/positions.csv", s.dayCloses.exportPositions},
-		{"GET /api/v1/day-closes/{tenant}/{date}/journal.csv", s.dayCloses.exportJournal},
-		{"GET /api/v1/day-closes/{tenant}/{date}/close.xlsx", s.dayCloses.exportDayCloseWorkbook},
+		{"GET /api/v1/day-closes/{tenant}/{date}/positions.csv", onStandby(s.dayCloses.exportPositions)},
+		{"GET /api/v1/day-closes/{tenant}/{date}/journal.csv", onStandby(s.dayCloses.exportJournal)},
+		{"GET /api/v1/day-closes/{tenant}/{date}/close.xlsx", onStandby(s.dayCloses.exportDayCloseWorkbook)},
 		{"GET /api/v1/tenants", a.listTenants},
 		{"GET /api/v1/errorcode", a.listErrorCodes},
 		{"GET /api/v1/errorcode/filter", a.listErrorCodes},
 		{"GET /api/v1/errorcode/{id}", a.showErrorCode},
+	}
+}
+
+// onStandby marks a list, a report or an export. Whatever an action is planned from reads the primary.
+func onStandby(endpoint func(*request) (any, error)) func(*request) (any, error) {
+	return func(r *request) (any, error) {
+		r.Request = r.WithContext(ops.PreferStandby(r.Context()))
+		return endpoint(r)
 	}
 }
 
@@ -178,13 +187,13 @@ func paymentHubEE(s subjects) []route {
 	return []route{
 		{"POST /api/v1/transfers", s.phee.inDialect(s.phee.checkTransfers)},
 		{"GET /api/v1/transfer/{workflowInstanceKey}", s.phee.inDialect(s.phee.pheeTransferDetail)},
-		{"GET /api/v1/transactionRequests", s.phee.inDialect(s.phee.pheeRequests)},
-		{"POST /api/v1/transactionRequests", s.phee.inDialect(s.phee.exportRequests)},
+		{"GET /api/v1/transactionRequests", onStandby(s.phee.inDialect(s.phee.pheeRequests))},
+		{"POST /api/v1/transactionRequests", onStandby(s.phee.inDialect(s.phee.exportRequests))},
 		{"GET /api/v1/transactionRequest/{workflowInstanceKey}", s.phee.inDialect(s.phee.pheeRequestDetail)},
-		{"GET /api/v1/variables", businessKeys(s.phee, s.phee.pheeVariables)},
+		{"GET /api/v1/variables", onStandby(businessKeys(s.phee, s.phee.pheeVariables))},
 		{"GET /api/v1/variables/{transactionId}", s.phee.variablesOf},
-		{"GET /api/v1/tasks", businessKeys(s.phee, s.phee.pheeTasks)},
-		{"GET /api/v1/batches", s.phee.inDialect(s.batches.listBatches)},
+		{"GET /api/v1/tasks", onStandby(businessKeys(s.phee, s.phee.pheeTasks))},
+		{"GET /api/v1/batches", onStandby(s.phee.inDialect(s.batches.listBatches))},
 		{"GET /api/v1/batches/{batchId}", s.phee.inDialect(s.batches.showBatch)},
 		{"GET /api/v1/batches/{batchId}/subBatches/{subBatchId}", s.phee.inDialect(s.batches.showSubBatch)},
 		{"GET /api/v1/batches/{batchId}/result.csv", s.batches.downloadBatch},

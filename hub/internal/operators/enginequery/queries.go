@@ -51,7 +51,7 @@ func search[T, R any](ctx context.Context, s rest.Search, sorted string, find fu
 	if s.Sort == "" {
 		page.Sort, page.Ascending = sorted, true
 	}
-	list, err := find(ctx, filterOf(s), page)
+	list, err := find(ops.PreferStandby(ctx), filterOf(s), page)
 	if err != nil {
 		return found, statusOf(err)
 	}
