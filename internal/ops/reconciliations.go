@@ -2,6 +2,8 @@ package ops
 
 import (
 	"context"
+	"crypto/sha256"
+	"encoding/binary"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -119,14 +121,15 @@ func (t *transaction) saveRun(lease Lease, until time.Time, run Reconciliation, 
 	if run.State != ReconciliationRunning && !awaitsApproval {
 		t.exec("DELETE FROM reconciliation_files WHERE run = ?", lease.ID)
 	}
-	// Consecutive numbers keep the breaks together in the indexes. A random one for each would write a page for each.
-	first := rand.Int64N(1 << 62)
-	for i, b := range breaks {
+	// Consecutive numbers list a run's breaks in the order in which it has found them, and keep them together in the indexes.
+	digest := sha256.Sum256(fmt.Append(nil, lease.ID, " ", lease.Attempt))
+	first := int64(binary.BigEndian.Uint64(digest[:]) >> 2)
+	for _, b := range breaks {
 		record := t.encode(b)
 		t.exec("INSERT INTO breaks (run, number, kind, fingerprint, inbox_key, record) VALUES (?, ?, ?, ?, ?, ?)",
 			lease.ID, b.Number, string(b.Kind), b.Fingerprint, b.InboxKey, record)
 		if !run.DryRun {
-			t.putCase(run, b, first+int64(i), record)
+			t.putCase(run, b, first+int64(b.Number), record)
 		}
 	}
 }
