@@ -214,6 +214,8 @@ connectors:
 operations:
   # operations store: sqlite, postgres://… or none
   store: sqlite
+  # postgres://… of a standby of the operations store, for lists, reports and exports
+  standby: ""
   # source of the operations store: engine, or kafka for the Kafka exporter's topics
   source: engine
   # how long finished instances stay in the operations store; 0s is forever
