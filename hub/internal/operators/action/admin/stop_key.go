@@ -38,6 +38,9 @@ func (k *Kinds) planKeyStop(ctx context.Context, _ action.Caller, r KeyStop) (ac
 		return action.Plan{}, err
 	}
 	left, err := k.Leftovers(ctx, r.Tenant, creator)
+	if err == nil && len(left.Items) == 0 {
+		return action.Plan{}, action.NotFound("to end the key itself, revoke it", "%s has left nothing to stop", creator).Coded("nothing-to-do")
+	}
 	plan := action.Plan{Reason: r.Reason, Details: contract.ActionDetails{Reference: creator}}
 	for _, item := range left.Items {
 		plan.Targets = append(plan.Targets, item.target)
