@@ -87,7 +87,9 @@ func (d database) buildIndexes(ctx context.Context, concurrently bool) error {
 		return err
 	}
 	for _, statement := range append(statements, analyzeNew) {
-		if concurrently {
+		if strings.HasPrefix(statement, "ALTER TABLE") { // While it waits for its lock, as behind a dump, so does every writer.
+			statement = "SET LOCAL lock_timeout = '2s'; " + statement
+		} else if concurrently {
 			statement = strings.Replace(statement, " INDEX ", " INDEX CONCURRENTLY ", 1)
 		}
 		if _, err := conn.ExecContext(ctx, statement); err != nil {
@@ -116,19 +118,19 @@ func pendingIndexes(ctx context.Context, conn *sql.Conn) (statements []string, e
 		indexes[name] = isValid
 	}
 	for _, statement := range indexStatement.FindAllStringSubmatch(serverIndexes, -1) {
-		text, creates, name := statement[0], statement[1] == "CREATE", statement[2]
+		text, creates, name := statement[0], statement[1] == "CREATE INDEX", statement[2]
 		isValid, exists := indexes[name]
 		if creates && isValid {
 			continue
 		}
-		if exists {
+		if creates && exists {
 			statements = append(statements, "DROP INDEX "+name)
 		}
-		if creates {
+		if creates || exists {
 			statements = append(statements, text)
 		}
 	}
 	return statements, rows.Err()
 }
 
-var indexStatement = regexp.MustCompile(`(?m)^(CREATE|DROP) INDEX (\w+)[^;]*`)
+var indexStatement = regexp.MustCompile(`(?m)^(CREATE INDEX|DROP INDEX|ALTER TABLE \w+ DROP CONSTRAINT) (\w+)[^;]*`)

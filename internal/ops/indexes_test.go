@@ -25,10 +25,10 @@ func TestIndexesAreBuiltBesideWrites(t *testing.T) {
 		t.Errorf("a new store lacks %q", statements)
 	}
 	addPayments(t, s, 1, 1, 1000, "271", "273")
-	execute(t, s, "DROP INDEX payments_ended")
+	execute(t, s, "DROP INDEX payments_owed")
 
 	// An open write holds the build up. The index is invalid meanwhile, and stays so when the build is cancelled.
-	const builder = "pg_stat_activity WHERE query LIKE '%INDEX CONCURRENTLY payments_ended %' AND wait_event_type = 'Lock'"
+	const builder = "pg_stat_activity WHERE query LIKE '%INDEX CONCURRENTLY payments_owed %' AND wait_event_type = 'Lock'"
 	write, err := other.write.BeginTx(t.Context(), nil)
 	mustSucceed(t, err)
 	_, err = write.ExecContext(t.Context(), "UPDATE payments SET failures = 1")
@@ -47,8 +47,10 @@ func TestIndexesAreBuiltBesideWrites(t *testing.T) {
 	mustSucceed(t, write.Rollback())
 
 	execute(t, s, "CREATE INDEX payments_tenant ON payments (tenant)")
+	execute(t, s, "ALTER TABLE event_topics ADD PRIMARY KEY (partition, position, topic)")
 	other.completeIndexes()
-	if statements := pending(); len(statements) > 0 || countOf(t, s, "pg_indexes WHERE indexname = 'payments_tenant'") > 0 {
-		t.Errorf("the second build leaves %q, or the replaced index", statements)
+	const replaced = "pg_indexes WHERE indexname IN ('payments_tenant', 'event_topics_pkey')"
+	if statements := pending(); len(statements) > 0 || countOf(t, s, replaced) > 0 {
+		t.Errorf("the second build leaves %q, or a replaced index", statements)
 	}
 }

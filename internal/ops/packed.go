@@ -3,7 +3,6 @@ package ops
 import (
 	_ "embed" // for the dictionary
 	"encoding/base64"
-	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -60,15 +59,13 @@ func unpack(packed string) (text []byte, err error) {
 
 const packedFactsPrefix = legFactsPrefix + `"`
 
-// packFacts returns the stored form of a payment's legFacts. What SQL searches for stays plain: the ids of the customers, and all facts
-// of a rejection, of money in suspense and of a refund.
+// packFacts returns the stored form of a payment's legFacts. Those of a rejection stay plain, because SQL may search them. Earlier
+// releases have written the ids of the customers after the frame.
 func packFacts(p *payment.Payment, text []byte) string {
-	status := p.Status()
-	if status.Code != "" || p.Terms.RefundOf != "" || strings.Contains(status.Reason, suspenseReason) {
+	if p.Status().Code != "" {
 		return string(text)
 	}
-	customers, _ := json.Marshal(customerIDs(p)) // Strings always have a JSON form.
-	return packedFactsPrefix + pack(text) + `","ids":` + string(customers) + "}"
+	return packedFactsPrefix + pack(text) + `"}`
 }
 
 // customerIDs returns what [CallerFilter.Customers] can match.

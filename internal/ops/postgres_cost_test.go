@@ -118,6 +118,8 @@ func checkCustomers(t *testing.T, s *Store) {
 	}
 	expect("as written", 0)
 	execute(t, s, "UPDATE payments SET named_at = 0 WHERE instance_key <= 4")
+	execute(t, s, `UPDATE payments SET facts = rtrim(facts, '}') || ',"ids":["+271","273","9"]}'
+		WHERE instance_key <= 4 AND facts LIKE '`+packedFactsPrefix+`%'`)
 	execute(t, s, "DELETE FROM payment_names WHERE name LIKE '%273' AND instance_key <= 3")
 	execute(t, s, "UPDATE payment_names SET listed_at = NULL WHERE instance_key <= 4")
 	expect("from an earlier release", 4)

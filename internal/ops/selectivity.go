@@ -87,19 +87,6 @@ func (c *paymentCondition) atInstitution(fsp, column, tenantColumn string) {
 	c.lookups = append(c.lookups, l)
 }
 
-// ofPartyType adds the lookup of the payments of a kind that have a party of a type. The indexes of the sorts by a party begin with that.
-func (c *paymentCondition) ofPartyType(kind, partyType string) {
-	var l lookup
-	for _, p := range partsOfPayments {
-		for _, column := range []string{sortedText("payer"), sortedText("payee")} {
-			isOfType, args := partyIs(column, partyType, "")
-			query := "SELECT instance_key FROM payments WHERE kind = ? AND " + p.where + " AND " + isOfType + " ORDER BY " + column
-			l.add(lookup{query: "SELECT * FROM (" + query + limitClause(maxSelective+1) + ") AS typed", args: append([]any{kind}, args...)})
-		}
-	}
-	c.lookups = append(c.lookups, l)
-}
-
 // add extends a lookup by the keys of another one.
 func (l *lookup) add(other lookup) {
 	if l.query != "" {
@@ -188,23 +175,17 @@ func (c *paymentCondition) leadByKeys(among string, args ...any) {
 		}
 	}
 	c.where("instance_key"+among, args...)
-	c.walk, c.parts = walk{}, nil
+	c.walk = walk{}
 }
 
-// partsOfPayments serve the sorts whose indexes have only the payments that have ended.
-var partsOfPayments = []part{{where: "ended_at > 0"}, {where: "ended_at = 0"}}
-
 // plan returns the condition for a list in the order of a sort. It is led by the first of its lookups that is selective, and otherwise
-// has a walk or parts. It has the keys themselves, because PostgreSQL may turn a subquery into a join that reads all payments.
+// may have a walk. It has the keys themselves, because PostgreSQL may turn a subquery into a join that reads all payments.
 func (c *paymentCondition) plan(ctx context.Context, s *Store, sort string) (condition, error) {
-	switch sort {
-	case "", transferList.first:
+	if sort == "" || sort == transferList.first {
 		c.chooseWalk(s.database)
 		if len(c.walk.ranges) > 0 && len(c.lookups) == 1 && !c.lookups[0].precedesWalk { // No other filter can be more selective.
 			return c.condition, nil
 		}
-	case "transactionId", "payer", "payee":
-		c.parts = partsOfPayments
 	}
 	for _, l := range c.lookups {
 		keys, isSelective, err := l.keys(ctx, s)

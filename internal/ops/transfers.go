@@ -87,7 +87,7 @@ var (
 )
 
 // Transfers lists payments, or requests for them, without their steps. They are sorted by startedAt, endedAt, changedAt, amount,
-// state, transactionId, payer, payee or currency.
+// state, transactionId, payer, payee or currency. No index has the end, the id or a party in order, so those sort all rows of the filter.
 func (s *Store) Transfers(ctx context.Context, f TransferFilter, p Page) (List[Transfer], error) {
 	return s.listTransfers(ctx, PaymentFilter{TransferFilter: f}, "", p)
 }
@@ -175,9 +175,6 @@ func (f *TransferFilter) condition(andCollections bool) (c paymentCondition, err
 		}
 	}
 	f.parties(&c)
-	if f.PartyType != "" && !andCollections {
-		c.ofPartyType(kind, f.PartyType)
-	}
 	c.atInstitution(f.PayerFSP, "payer_fsp", "tenant")
 	c.atInstitution(f.PayeeFSP, "payee_fsp", "payee_tenant")
 	if f.Amount != "" {

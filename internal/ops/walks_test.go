@@ -27,7 +27,7 @@ func TestWalksOnPostgreSQL(t *testing.T) {
 func TestSQLiteReadsSortedPaymentsInIndexOrder(t *testing.T) {
 	s := openAt(t, filepath.Join(t.TempDir(), "operations.db"))
 	for sort, index := range map[string]string{
-		"startedAt": "payments_started", "endedAt": "payments_ended", "amount": "payments_amount", "state": "payments_state",
+		"startedAt": "payments_started", "amount": "payments_amount", "state": "payments_state",
 		"changedAt": "payments_changed_sorted", "currency": "payments_currency_sorted",
 	} {
 		by := []sortKey{{order: transferList.sorts[sort]}}

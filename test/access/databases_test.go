@@ -318,15 +318,23 @@ func (s *sharedRows) checkGrowthAfterTenant(h *hub, server *ledgertest.Postgres,
 	})
 }
 
+// withoutIndex matches the lists of payments that may read all rows of their period.
+var withoutIndex = regexp.MustCompile(`^/api/v1/transfers\?.*(sort=(endedAt|transactionId|payer|payee)$|[pP]artyIdType=)`)
+
 // compareRows counts the rows of each read after some copies, and after ten times as many.
 func (s *sharedRows) compareRows(h *hub, proxy *pgcount.Proxy, reads []string, copies int, addCopies func(from, to int)) {
 	// The node's own polls count too, and PostgreSQL may change its plan for a small table.
 	const noise = 200
-	recent := "?from=" + url.QueryEscape(time.Now().Add(-3*time.Minute).UTC().Format(time.RFC3339))
+	recent := url.QueryEscape(time.Now().Add(-3 * time.Minute).UTC().Format(time.RFC3339))
 	measure := func(read string) pgcount.Counts {
 		caller, request, _ := strings.Cut(read, ": ")
-		if request == "/api/v1/transfers.csv" { // It has no first page.
-			request += recent
+		switch {
+		case request == "/api/v1/transfers.csv": // It has no first page.
+			request += "?from=" + recent
+		case withoutIndex.MatchString(request) && strings.Contains(request, "page="):
+			request += "&startFrom=" + recent
+		case withoutIndex.MatchString(request):
+			request += "&from=" + recent
 		}
 		proxy.Take()
 		got := s.get(h, caller, request)

@@ -20,7 +20,6 @@ CREATE INDEX payment_names_listed ON payment_names (substr(name, 1, 64), listed_
 CREATE INDEX instances_owner ON instances (substr(owner, 1, 64), started_at, key);
 CREATE INDEX decision_instances_owner ON decision_instances (substr(owner, 1, 64), evaluated_at, key);
 CREATE INDEX user_tasks_owner ON user_tasks (substr(owner, 1, 64), ended_at, key);
-CREATE INDEX payments_ended ON payments (kind, ended_at, instance_key);
 
 -- A payment that succeeds at its own tenants has no entry in these; see selectivity.go.
 CREATE INDEX payments_tenant_failed ON payments (substr(tenant, 1, 64), kind, started_at, instance_key)
@@ -30,10 +29,7 @@ CREATE INDEX payments_payee_tenant_failed ON payments (substr(payee_tenant, 1, 6
 CREATE INDEX payments_payer_fsp ON payments (substr(payer_fsp, 1, 64), kind, started_at, instance_key) WHERE payer_fsp <> tenant;
 CREATE INDEX payments_payee_fsp ON payments (substr(payee_fsp, 1, 64), kind, started_at, instance_key) WHERE payee_fsp <> payee_tenant;
 
--- The parts of lists; see parts.go. A payment and its instance get their entries once, when they end.
-CREATE INDEX payments_transaction ON payments (kind, substr(transaction_id, 1, 512), instance_key) WHERE ended_at > 0;
-CREATE INDEX payments_payer ON payments (kind, substr(payer, 1, 512), instance_key) WHERE ended_at > 0;
-CREATE INDEX payments_payee ON payments (kind, substr(payee, 1, 512), instance_key) WHERE ended_at > 0;
+-- The parts of lists; see parts.go. An instance gets its entries once, when it ends.
 CREATE INDEX instances_definition ON instances (definition_key, key) WHERE state <> 0;
 CREATE INDEX instances_definition_started ON instances (definition_key, started_at, key) WHERE state <> 0;
 CREATE INDEX instances_terminated_key ON instances (key) WHERE state = 2;
@@ -56,3 +52,13 @@ CREATE INDEX user_tasks_due ON user_tasks (due_at, key);
 CREATE INDEX user_tasks_follow_up ON user_tasks (follow_up_at, key);
 CREATE INDEX user_tasks_created ON user_tasks (created_at, key);
 CREATE INDEX user_tasks_element ON user_tasks (element_key, key);
+
+-- The topics of a block share one entry of this index, where the primary key had one for each.
+CREATE INDEX event_topics_by_block ON event_topics (partition, position);
+ALTER TABLE event_topics DROP CONSTRAINT event_topics_pkey;
+
+-- These served only the orders of a list that no screen has. After a rollback, the earlier release builds them again.
+DROP INDEX payments_ended;
+DROP INDEX payments_transaction;
+DROP INDEX payments_payer;
+DROP INDEX payments_payee;
