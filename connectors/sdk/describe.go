@@ -41,6 +41,16 @@ func (c *Client) WritesFormat(ctx context.Context, format int) (bool, error) {
 	return written >= format, nil
 }
 
+// JobTypesInUse returns the type of every job that waits for a worker at an available partition, and possibly those of earlier jobs.
+// The error is ErrNotSupported on Zeebe, and at the gateway of an earlier release.
+func JobTypesInUse(ctx context.Context, c *Client) ([]string, error) {
+	response, err := c.engine.Describe(ctx, &enginepb.DescribeRequest{JobTypes: true})
+	if err == nil && response.GetJobTypes() == nil {
+		return nil, ErrNotSupported
+	}
+	return response.GetJobTypes().GetTypes(), engineError(err)
+}
+
 // LatestProcesses returns the latest version of each named process that is deployed. The error is ErrNotSupported on Zeebe.
 func LatestProcesses(ctx context.Context, c *Client, ids ...string) ([]*enginepb.LatestProcess, error) {
 	response, err := c.engine.Describe(ctx, &enginepb.DescribeRequest{BpmnProcessIds: ids})

@@ -99,6 +99,9 @@ func askMachine(m partition.Machine, name string, body []byte) ([]byte, error) {
 	if m, ok := m.(interface{ Leased(job int64) bool }); ok && name == queryEndedLeases {
 		return endedLeases(m.Leased, body)
 	}
+	if m, ok := m.(jobCatalog); ok && name == queryJobTypes {
+		return readJobTypes(m)
+	}
 	return nil, fmt.Errorf("cluster: a partition does not know the query %q: the calling node may have a newer version", name)
 }
 

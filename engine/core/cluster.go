@@ -27,6 +27,9 @@ func (c *Core) Leased(jobKey int64) bool {
 	return job != nil && job.State == state.JobActivated
 }
 
+// JobTypesInUse is [state.View.JobTypesInUse]. It changes no decision.
+func (c *Core) JobTypesInUse() ([]string, error) { return c.step.View.JobTypesInUse() }
+
 // Configuration is the cluster's configuration as partition 1 keeps it; version 0 and nil while
 // there is none, and at every other partition.
 func (c *Core) Configuration() (version int64, document []byte) {

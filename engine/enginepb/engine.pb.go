@@ -1958,6 +1958,7 @@ func (x *PublishWithOutcomeResponse) GetProcessInstanceKeys() []int64 {
 type DescribeRequest struct {
 	state          protoimpl.MessageState `protogen:"open.v1"`
 	BpmnProcessIds []string               `protobuf:"bytes,1,rep,name=bpmn_process_ids,json=bpmnProcessIds,proto3" json:"bpmn_process_ids,omitempty"`
+	JobTypes       bool                   `protobuf:"varint,2,opt,name=job_types,json=jobTypes,proto3" json:"job_types,omitempty"` // also return the job types in use
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
 }
@@ -1999,10 +2000,18 @@ func (x *DescribeRequest) GetBpmnProcessIds() []string {
 	return nil
 }
 
+func (x *DescribeRequest) GetJobTypes() bool {
+	if x != nil {
+		return x.JobTypes
+	}
+	return false
+}
+
 type DescribeResponse struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	DataFormat    int32                  `protobuf:"varint,1,opt,name=data_format,json=dataFormat,proto3" json:"data_format,omitempty"`
-	Processes     []*LatestProcess       `protobuf:"bytes,2,rep,name=processes,proto3" json:"processes,omitempty"` // those that are deployed
+	Processes     []*LatestProcess       `protobuf:"bytes,2,rep,name=processes,proto3" json:"processes,omitempty"`               // those that are deployed
+	JobTypes      *JobTypesInUse         `protobuf:"bytes,3,opt,name=job_types,json=jobTypes,proto3" json:"job_types,omitempty"` // absent unless requested, and from a gateway that does not know this field
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2051,6 +2060,59 @@ func (x *DescribeResponse) GetProcesses() []*LatestProcess {
 	return nil
 }
 
+func (x *DescribeResponse) GetJobTypes() *JobTypesInUse {
+	if x != nil {
+		return x.JobTypes
+	}
+	return nil
+}
+
+// JobTypesInUse has the type of every job that waits for a worker, and may have those of earlier
+// jobs. A partition that does not respond in time is left out.
+type JobTypesInUse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Types         []string               `protobuf:"bytes,1,rep,name=types,proto3" json:"types,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *JobTypesInUse) Reset() {
+	*x = JobTypesInUse{}
+	mi := &file_engine_enginepb_engine_proto_msgTypes[24]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *JobTypesInUse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*JobTypesInUse) ProtoMessage() {}
+
+func (x *JobTypesInUse) ProtoReflect() protoreflect.Message {
+	mi := &file_engine_enginepb_engine_proto_msgTypes[24]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use JobTypesInUse.ProtoReflect.Descriptor instead.
+func (*JobTypesInUse) Descriptor() ([]byte, []int) {
+	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{24}
+}
+
+func (x *JobTypesInUse) GetTypes() []string {
+	if x != nil {
+		return x.Types
+	}
+	return nil
+}
+
 // LatestProcess is the latest version of a process.
 type LatestProcess struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -2064,7 +2126,7 @@ type LatestProcess struct {
 
 func (x *LatestProcess) Reset() {
 	*x = LatestProcess{}
-	mi := &file_engine_enginepb_engine_proto_msgTypes[24]
+	mi := &file_engine_enginepb_engine_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2076,7 +2138,7 @@ func (x *LatestProcess) String() string {
 func (*LatestProcess) ProtoMessage() {}
 
 func (x *LatestProcess) ProtoReflect() protoreflect.Message {
-	mi := &file_engine_enginepb_engine_proto_msgTypes[24]
+	mi := &file_engine_enginepb_engine_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2089,7 +2151,7 @@ func (x *LatestProcess) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LatestProcess.ProtoReflect.Descriptor instead.
 func (*LatestProcess) Descriptor() ([]byte, []int) {
-	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{24}
+	return file_engine_enginepb_engine_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *LatestProcess) GetBpmnProcessId() string {
@@ -2280,13 +2342,17 @@ const file_engine_enginepb_engine_proto_rawDesc = "" +
 	"\vmessage_key\x18\x01 \x01(\x03R\n" +
 	"messageKey\x12,\n" +
 	"\aoutcome\x18\x02 \x01(\x0e2\x12.payhub.v1.OutcomeR\aoutcome\x122\n" +
-	"\x15process_instance_keys\x18\x03 \x03(\x03R\x13processInstanceKeys\";\n" +
+	"\x15process_instance_keys\x18\x03 \x03(\x03R\x13processInstanceKeys\"X\n" +
 	"\x0fDescribeRequest\x12(\n" +
-	"\x10bpmn_process_ids\x18\x01 \x03(\tR\x0ebpmnProcessIds\"k\n" +
+	"\x10bpmn_process_ids\x18\x01 \x03(\tR\x0ebpmnProcessIds\x12\x1b\n" +
+	"\tjob_types\x18\x02 \x01(\bR\bjobTypes\"\xa2\x01\n" +
 	"\x10DescribeResponse\x12\x1f\n" +
 	"\vdata_format\x18\x01 \x01(\x05R\n" +
 	"dataFormat\x126\n" +
-	"\tprocesses\x18\x02 \x03(\v2\x18.payhub.v1.LatestProcessR\tprocesses\"\x92\x01\n" +
+	"\tprocesses\x18\x02 \x03(\v2\x18.payhub.v1.LatestProcessR\tprocesses\x125\n" +
+	"\tjob_types\x18\x03 \x01(\v2\x18.payhub.v1.JobTypesInUseR\bjobTypes\"%\n" +
+	"\rJobTypesInUse\x12\x14\n" +
+	"\x05types\x18\x01 \x03(\tR\x05types\"\x92\x01\n" +
 	"\rLatestProcess\x12&\n" +
 	"\x0fbpmn_process_id\x18\x01 \x01(\tR\rbpmnProcessId\x12\x18\n" +
 	"\aversion\x18\x02 \x01(\x05R\aversion\x12#\n" +
@@ -2330,7 +2396,7 @@ func file_engine_enginepb_engine_proto_rawDescGZIP() []byte {
 }
 
 var file_engine_enginepb_engine_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_engine_enginepb_engine_proto_msgTypes = make([]protoimpl.MessageInfo, 25)
+var file_engine_enginepb_engine_proto_msgTypes = make([]protoimpl.MessageInfo, 26)
 var file_engine_enginepb_engine_proto_goTypes = []any{
 	(InstanceState)(0),                 // 0: payhub.v1.InstanceState
 	(Outcome)(0),                       // 1: payhub.v1.Outcome
@@ -2358,7 +2424,8 @@ var file_engine_enginepb_engine_proto_goTypes = []any{
 	(*PublishWithOutcomeResponse)(nil), // 23: payhub.v1.PublishWithOutcomeResponse
 	(*DescribeRequest)(nil),            // 24: payhub.v1.DescribeRequest
 	(*DescribeResponse)(nil),           // 25: payhub.v1.DescribeResponse
-	(*LatestProcess)(nil),              // 26: payhub.v1.LatestProcess
+	(*JobTypesInUse)(nil),              // 26: payhub.v1.JobTypesInUse
+	(*LatestProcess)(nil),              // 27: payhub.v1.LatestProcess
 }
 var file_engine_enginepb_engine_proto_depIdxs = []int32{
 	4,  // 0: payhub.v1.CreateOnceRequest.journal:type_name -> payhub.v1.OpenJournal
@@ -2374,30 +2441,31 @@ var file_engine_enginepb_engine_proto_depIdxs = []int32{
 	7,  // 10: payhub.v1.LookupResponse.journal:type_name -> payhub.v1.JournalEntry
 	12, // 11: payhub.v1.BindRequest.key:type_name -> payhub.v1.IdempotencyKey
 	1,  // 12: payhub.v1.PublishWithOutcomeResponse.outcome:type_name -> payhub.v1.Outcome
-	26, // 13: payhub.v1.DescribeResponse.processes:type_name -> payhub.v1.LatestProcess
-	2,  // 14: payhub.v1.Engine.CreateOnce:input_type -> payhub.v1.CreateOnceRequest
-	2,  // 15: payhub.v1.Engine.CreateWithSteps:input_type -> payhub.v1.CreateOnceRequest
-	13, // 16: payhub.v1.Engine.Lookup:input_type -> payhub.v1.LookupRequest
-	21, // 17: payhub.v1.Engine.PublishWithOutcome:input_type -> payhub.v1.PublishWithOutcomeRequest
-	22, // 18: payhub.v1.Engine.Correlate:input_type -> payhub.v1.CorrelateRequest
-	20, // 19: payhub.v1.Engine.Withdraw:input_type -> payhub.v1.WithdrawRequest
-	18, // 20: payhub.v1.Engine.Bind:input_type -> payhub.v1.BindRequest
-	8,  // 21: payhub.v1.Engine.AppendJournal:input_type -> payhub.v1.AppendJournalRequest
-	24, // 22: payhub.v1.Engine.Describe:input_type -> payhub.v1.DescribeRequest
-	10, // 23: payhub.v1.Engine.CreateOnce:output_type -> payhub.v1.CreateOnceResponse
-	10, // 24: payhub.v1.Engine.CreateWithSteps:output_type -> payhub.v1.CreateOnceResponse
-	16, // 25: payhub.v1.Engine.Lookup:output_type -> payhub.v1.LookupResponse
-	23, // 26: payhub.v1.Engine.PublishWithOutcome:output_type -> payhub.v1.PublishWithOutcomeResponse
-	23, // 27: payhub.v1.Engine.Correlate:output_type -> payhub.v1.PublishWithOutcomeResponse
-	23, // 28: payhub.v1.Engine.Withdraw:output_type -> payhub.v1.PublishWithOutcomeResponse
-	19, // 29: payhub.v1.Engine.Bind:output_type -> payhub.v1.BindResponse
-	9,  // 30: payhub.v1.Engine.AppendJournal:output_type -> payhub.v1.AppendJournalResponse
-	25, // 31: payhub.v1.Engine.Describe:output_type -> payhub.v1.DescribeResponse
-	23, // [23:32] is the sub-list for method output_type
-	14, // [14:23] is the sub-list for method input_type
-	14, // [14:14] is the sub-list for extension type_name
-	14, // [14:14] is the sub-list for extension extendee
-	0,  // [0:14] is the sub-list for field type_name
+	27, // 13: payhub.v1.DescribeResponse.processes:type_name -> payhub.v1.LatestProcess
+	26, // 14: payhub.v1.DescribeResponse.job_types:type_name -> payhub.v1.JobTypesInUse
+	2,  // 15: payhub.v1.Engine.CreateOnce:input_type -> payhub.v1.CreateOnceRequest
+	2,  // 16: payhub.v1.Engine.CreateWithSteps:input_type -> payhub.v1.CreateOnceRequest
+	13, // 17: payhub.v1.Engine.Lookup:input_type -> payhub.v1.LookupRequest
+	21, // 18: payhub.v1.Engine.PublishWithOutcome:input_type -> payhub.v1.PublishWithOutcomeRequest
+	22, // 19: payhub.v1.Engine.Correlate:input_type -> payhub.v1.CorrelateRequest
+	20, // 20: payhub.v1.Engine.Withdraw:input_type -> payhub.v1.WithdrawRequest
+	18, // 21: payhub.v1.Engine.Bind:input_type -> payhub.v1.BindRequest
+	8,  // 22: payhub.v1.Engine.AppendJournal:input_type -> payhub.v1.AppendJournalRequest
+	24, // 23: payhub.v1.Engine.Describe:input_type -> payhub.v1.DescribeRequest
+	10, // 24: payhub.v1.Engine.CreateOnce:output_type -> payhub.v1.CreateOnceResponse
+	10, // 25: payhub.v1.Engine.CreateWithSteps:output_type -> payhub.v1.CreateOnceResponse
+	16, // 26: payhub.v1.Engine.Lookup:output_type -> payhub.v1.LookupResponse
+	23, // 27: payhub.v1.Engine.PublishWithOutcome:output_type -> payhub.v1.PublishWithOutcomeResponse
+	23, // 28: payhub.v1.Engine.Correlate:output_type -> payhub.v1.PublishWithOutcomeResponse
+	23, // 29: payhub.v1.Engine.Withdraw:output_type -> payhub.v1.PublishWithOutcomeResponse
+	19, // 30: payhub.v1.Engine.Bind:output_type -> payhub.v1.BindResponse
+	9,  // 31: payhub.v1.Engine.AppendJournal:output_type -> payhub.v1.AppendJournalResponse
+	25, // 32: payhub.v1.Engine.Describe:output_type -> payhub.v1.DescribeResponse
+	24, // [24:33] is the sub-list for method output_type
+	15, // [15:24] is the sub-list for method input_type
+	15, // [15:15] is the sub-list for extension type_name
+	15, // [15:15] is the sub-list for extension extendee
+	0,  // [0:15] is the sub-list for field type_name
 }
 
 func init() { file_engine_enginepb_engine_proto_init() }
@@ -2417,7 +2485,7 @@ func file_engine_enginepb_engine_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_engine_enginepb_engine_proto_rawDesc), len(file_engine_enginepb_engine_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   25,
+			NumMessages:   26,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

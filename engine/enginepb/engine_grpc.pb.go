@@ -74,9 +74,9 @@ type EngineClient interface {
 	// Appends an entry to the journal of a root instance, running or ended. An instance
 	// without a journal is NOT_FOUND. A wrong sequence number is FAILED_PRECONDITION.
 	AppendJournal(ctx context.Context, in *AppendJournalRequest, opts ...grpc.CallOption) (*AppendJournalResponse, error)
-	// Returns the cluster's data format, and the latest versions of the named processes. Without
-	// process ids the gateway responds by itself. With them it is INTERNAL while a node that does
-	// not know this call leads partition 1.
+	// Returns the cluster's data format, and on request the latest versions of processes and the job
+	// types in use. The gateway knows the format by itself. The rest is INTERNAL while a node that
+	// does not know the query leads a partition that has to respond.
 	Describe(ctx context.Context, in *DescribeRequest, opts ...grpc.CallOption) (*DescribeResponse, error)
 }
 
@@ -215,9 +215,9 @@ type EngineServer interface {
 	// Appends an entry to the journal of a root instance, running or ended. An instance
 	// without a journal is NOT_FOUND. A wrong sequence number is FAILED_PRECONDITION.
 	AppendJournal(context.Context, *AppendJournalRequest) (*AppendJournalResponse, error)
-	// Returns the cluster's data format, and the latest versions of the named processes. Without
-	// process ids the gateway responds by itself. With them it is INTERNAL while a node that does
-	// not know this call leads partition 1.
+	// Returns the cluster's data format, and on request the latest versions of processes and the job
+	// types in use. The gateway knows the format by itself. The rest is INTERNAL while a node that
+	// does not know the query leads a partition that has to respond.
 	Describe(context.Context, *DescribeRequest) (*DescribeResponse, error)
 	mustEmbedUnimplementedEngineServer()
 }

@@ -10,6 +10,13 @@ import (
 // Describe implements enginepb.EngineServer.
 func (s *Server) Describe(ctx context.Context, request *enginepb.DescribeRequest) (*enginepb.DescribeResponse, error) {
 	response := &enginepb.DescribeResponse{DataFormat: int32(s.router.DataFormat())}
+	if request.GetJobTypes() {
+		types, err := cluster.JobTypesInUse(ctx, s.router)
+		if err != nil {
+			return nil, technical(err)
+		}
+		response.JobTypes = &enginepb.JobTypesInUse{Types: types}
+	}
 	if len(request.GetBpmnProcessIds()) == 0 {
 		return response, nil
 	}

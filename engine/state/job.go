@@ -125,6 +125,7 @@ func (t *Tables) PutJob(tenant string, before, j *Job) {
 	case j.State == JobActivatable && (before == nil || before.State != JobActivatable):
 		t.overlay.put(t.key(tableJobActivatable).text(tenantKey(tenant)).text(j.Type).num(j.Key), nil)
 		t.joins(jobQueue{tenant, j.Type}, j.Key)
+		t.noteJobType(tenant, j.Type)
 	case j.State == JobActivated && (before == nil || before.Deadline != j.Deadline || before.State != JobActivated):
 		t.overlay.insert(t.key(tableJobDeadline).num(j.Deadline).num(j.Key), nil)
 	case j.State == JobFailed && j.RecurringTime > 0 && (before == nil || before.State != JobFailed):

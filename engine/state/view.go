@@ -17,6 +17,7 @@ type View struct {
 	instances   map[int64]*instanceInHand // of a decision; nil for a view of the store
 	touched     []*instanceInHand         // in the order in which they were first changed
 	waiting     map[jobQueue]int64        // of a decision: where a queue of jobs begins at the earliest
+	inUse       map[string]struct{}       // of a decision: see JobTypesInUse; nil until that has scanned the queues
 	format      int                       // of decisions: the committed data format, whose row is old and so on disk; 0 until it is read
 }
 
