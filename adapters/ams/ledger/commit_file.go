@@ -5,11 +5,17 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"os"
 	"time"
 )
 
 // transactInFile is transact for SQLite, which locks the file from the first read to the commit.
 func (w *writer) transactInFile(requests []request, now time.Time) error {
+	if errors.Is(w.failed, errReleased) {
+		if err := w.reopenFile(); err != nil {
+			return fmt.Errorf("open the books again: %w", err)
+		}
+	}
 	if w.failed != nil {
 		return fmt.Errorf("the ledger stopped writing after a failed commit (check the disk, then restart): %w", w.failed)
 	}
@@ -37,6 +43,32 @@ func (w *writer) transactInFile(requests []request, now time.Time) error {
 		return uncertain{err}
 	}
 	return check.end(Observation{Newest: newest})
+}
+
+var errReplaced = errors.New("the file now has other books (put it back, or restart the node)")
+
+// reopenFile replaces a released connection. Unlike connect, it migrates nothing and keeps the identity, so that a file which was removed
+// or replaced meanwhile gets no posting. After a failure, the next request tries again.
+func (w *writer) reopenFile() (err error) {
+	ctx := context.Background()
+	if _, err := os.Stat(w.store.path); err != nil { // SQLite would create it
+		return err
+	}
+	if w.conn, err = w.db.Conn(ctx); err != nil {
+		return err
+	}
+	id, err := w.readIdentity(ctx)
+	if err == nil && id != *w.identity.Load() {
+		err = errReplaced
+	}
+	if err == nil {
+		err = w.statements.prepare(ctx, w.conn, w.store)
+	}
+	if err != nil {
+		return errors.Join(err, w.close())
+	}
+	w.failed = nil
+	return nil
 }
 
 // runInFile writes the rows of each request before it decides the next one, and the accounts at the end. It returns the last

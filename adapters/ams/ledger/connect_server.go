@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"sync/atomic"
-	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/stdlib"
@@ -16,9 +15,6 @@ import (
 
 // DefaultConnections is the default of Options.Connections.
 const DefaultConnections = 1 + readers
-
-// idleTime is how long an unused connection stays open. It is short, because all tenants and nodes share the server's connections.
-const idleTime = 2 * time.Second
 
 // ErrOtherOwner means that the books belong to another tenant than Options.Owner.
 var ErrOtherOwner = errors.New("the ledger belongs to another tenant")

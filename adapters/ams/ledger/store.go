@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/pressly/goose/v3"
@@ -19,6 +20,10 @@ import (
 	"github.com/payhub/payhub/internal/platform/pglock"
 	"github.com/payhub/payhub/internal/platform/pgmigrate"
 )
+
+// idleTime is how long an unused connection stays open. It is short, because all tenants and nodes share a server's connections, and
+// each connection to a file has a page cache.
+const idleTime = 2 * time.Second
 
 // store is a kind of database that books can be kept in, at an address.
 type store struct {
@@ -58,7 +63,11 @@ func (s store) openWrites() (*sql.DB, error) {
 	if s.remote {
 		return s.server.openWrites(), nil
 	}
-	return sql.Open("sqlite", dsn(s.path, false))
+	db, err := sql.Open("sqlite", dsn(s.path, false))
+	if err == nil {
+		db.SetMaxIdleConns(0) // closes the connection that the writer releases
+	}
+	return db, err
 }
 
 // sql writes a statement the way the database wants its parameters.
@@ -138,6 +147,7 @@ func (s store) openReader(connections int) (*reader, error) {
 	}
 	db.SetMaxOpenConns(connections)
 	db.SetMaxIdleConns(connections)
+	db.SetConnMaxIdleTime(idleTime)
 	return &reader{DB: db, store: s}, nil
 }
 

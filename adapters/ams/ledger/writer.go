@@ -159,10 +159,10 @@ func (w *writer) connect(ctx context.Context) (err error) {
 	if w.conn, err = w.db.Conn(ctx); err != nil {
 		return err
 	}
-	var id string
-	if err := w.conn.QueryRowContext(ctx, `SELECT id FROM ledger_identity`).Scan(&id); err != nil {
+	id, err := w.readIdentity(ctx)
+	if err != nil {
 		w.migrated = false // the books may have been restored from an older backup
-		return fmt.Errorf("read the id of the books: %w", err)
+		return err
 	}
 	if w.store.remote {
 		if err := w.store.server.checkOwnerOn(ctx, w.conn); err != nil {
@@ -171,6 +171,21 @@ func (w *writer) connect(ctx context.Context) (err error) {
 	}
 	w.identity.Store(&id)
 	return w.statements.prepare(ctx, w.conn, w.store)
+}
+
+func (w *writer) readIdentity(ctx context.Context) (id string, err error) {
+	if err := w.conn.QueryRowContext(ctx, `SELECT id FROM ledger_identity`).Scan(&id); err != nil {
+		return "", fmt.Errorf("read the id of the books: %w", err)
+	}
+	return id, nil
+}
+
+// release closes an idle connection. A file keeps one that has failed, because closing it would checkpoint pages that are in doubt.
+func (w *writer) release() {
+	if w.conn != nil && (w.store.remote || w.failed == nil) {
+		_ = w.close() // every commit has been answered
+		w.failed = errReleased
+	}
 }
 
 func (w *writer) close() error {
@@ -188,17 +203,14 @@ func (l *Ledger) write(w *writer) {
 	batch := make([]request, 0, mostPerCommit)
 	pacer := gather.Pacer{Longest: longestCommitPause}
 	var pauseEnd time.Time
+	var idle <-chan time.Time
+	w.release() // A node opens all of its ledgers within idleTime.
 	for {
-		var idle <-chan time.Time
-		if w.store.remote && w.conn != nil {
-			idle = time.After(idleTime)
-		}
 		select {
 		case r := <-l.queue:
 			batch = append(batch[:0], r)
 		case <-idle:
-			_ = w.close() // every commit has been answered
-			w.failed = errReleased
+			w.release()
 			continue
 		case <-l.stop:
 			return
@@ -209,6 +221,7 @@ func (l *Ledger) write(w *writer) {
 		if w.store.remote {
 			pauseEnd = time.Now().Add(pacer.Pause(len(batch), time.Since(began)))
 		}
+		idle = time.After(idleTime)
 	}
 }
 

@@ -58,7 +58,7 @@ func Read(ctx context.Context, file, scratch string) (b Books, err error) {
 	}
 	defer os.RemoveAll(dir)
 	name := filepath.Join(dir, "books.db")
-	for _, part := range []string{"", "-wal"} {
+	for _, part := range []string{"-wal", ""} { // The log comes first, because a ledger that falls idle moves it into the file.
 		content, err := os.ReadFile(file + part)
 		if errors.Is(err, fs.ErrNotExist) && part != "" {
 			continue
