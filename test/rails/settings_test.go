@@ -32,6 +32,13 @@ func tenantsWith(greenbank string) string {
 	return "hub: {tenants: [{id: greenbank, " + greenbank + "}, bluebank]}\n"
 }
 
+func numbers(count int) (all []string) {
+	for i := range count {
+		all = append(all, fmt.Sprint(i))
+	}
+	return all
+}
+
 func settingsFile(t *testing.T, content string) string {
 	return writeFile(t, filepath.Join(t.TempDir(), "payhub.yaml"), content)
 }
@@ -105,6 +112,7 @@ func TestHarmfulSettingsAreRejected(t *testing.T) {
 		acme, moved := acmeAt(h.adapter.url), tenantsWith(acmeAt(h.adapter.url+"/v2"))
 		for _, c := range []struct{ content, want string }{
 			{"", "has no tenant"},
+			{tenantsWith(acme + "}, {id: bank" + strings.Join(numbers(999), "}, {id: bank")), "has 1001 tenants, and a hub serves at most 1000"},
 			{tenantsWith(acme + ", payerLimit: []"), "payerLimit"},
 			{tenantsWith(acme + ", payerLimits: [{period: year, count: 1}]"), "period must be"},
 			{tenantsWith(acme + ", routes: [{rails: [nowhere]}]"), "nowhere"},

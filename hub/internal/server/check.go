@@ -44,6 +44,7 @@ func CheckStart(ctx context.Context, loaded *config.Loaded, warn func(string)) e
 	}
 	checkNode(ctx, h, note, warn)
 	checkKeyFiles(loaded, note)
+	note("", checkTenantsOfFile(loaded))
 	if err := checkSafeStart(ctx, loaded); loaded.StatesLogin() {
 		note("", err)
 	} else if err != nil { // The file may be meant for payhub dev.

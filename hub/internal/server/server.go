@@ -115,6 +115,9 @@ func Run(ctx context.Context, o Options) error {
 }
 
 func run(ctx context.Context, o Options, start func(context.Context, process) error) (err error) {
+	if err := checkTenantsOfFile(o.Config); err != nil {
+		return err
+	}
 	p := newProcess(o)
 	n := p.node
 	defer p.listeners.close()

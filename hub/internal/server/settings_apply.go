@@ -41,6 +41,9 @@ func (f *follower) Propose(ctx context.Context, c settings.Change) (settings.Cha
 	if base == nil {
 		base = f.current.Load().document()
 	}
+	if err := checkTenantCount(len(next), len(base)); err != nil {
+		return c, f.reject(err)
+	}
 	c.Base, c.Document = history.Latest().Number, next.String()
 	if c.Diff = base.Diff(next, settingsKinds); len(c.Diff) == 0 {
 		c.Diff = []string{"no value changes"}

@@ -1,0 +1,33 @@
+package server
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/payhub/payhub/hub/internal/config"
+)
+
+func TestTenantsBeyondTheLimitCanStayButNotGrow(t *testing.T) {
+	for _, c := range []struct {
+		count, inForce int
+		accepted       bool
+	}{
+		{maxTenants, 2, true},
+		{maxTenants + 1, maxTenants, false},
+		{maxTenants + 5, maxTenants + 5, true},
+		{maxTenants + 4, maxTenants + 5, true},
+		{maxTenants + 6, maxTenants + 5, false},
+	} {
+		if err := checkTenantCount(c.count, c.inForce); (err == nil) != c.accepted {
+			t.Errorf("%+v: %v", c, err)
+		}
+	}
+}
+
+func TestANodeDoesNotStartWithTooManyTenants(t *testing.T) {
+	var c config.Loaded
+	c.Hub.Tenants = make([]config.Tenant, maxTenants+1)
+	if err := run(t.Context(), Options{Config: &c}, nil); !IsUsage(err) || !strings.Contains(err.Error(), "at most 1000") {
+		t.Errorf("got %v", err)
+	}
+}
