@@ -36,6 +36,15 @@ type Parts struct {
 
 // Handlers serves every job type that the parts allow.
 func Handlers(p Parts) []sdk.Handler {
+	handlers := p.Shared()
+	for _, t := range p.Tenants {
+		handlers = append(handlers, p.OfTenant(t)...)
+	}
+	return handlers
+}
+
+// Shared serves the job types that all tenants share. Its handlers have the health checks of all tenants.
+func (p Parts) Shared() []sdk.Handler {
 	handlers := []sdk.Handler{
 		ams.BlockFunds(p.Systems), ams.BookFunds(p.Systems), ams.ReleaseBlock(p.Systems, p.became()),
 		channel.SendSuccess(), channel.SendError(), channel.SendUnknown(), channel.NotifyOperator(), channel.NotifyAMSFailure(),
@@ -54,15 +63,11 @@ func Handlers(p Parts) []sdk.Handler {
 		c := p.Collector()
 		handlers = append(handlers, mpesa.InitTransfer(c), mpesa.GetTransactionStatus(c), mpesa.DeleteWorkflowInstanceKey())
 	}
-	handlers = p.withReads(handlers, p.Tenants...)
-	for _, t := range p.Tenants {
-		handlers = append(handlers, p.withReads(p.ofTenant(t), t)...)
-	}
-	return handlers
+	return p.withReads(handlers)
 }
 
-// ofTenant serves the job types that end with a tenant's name.
-func (p Parts) ofTenant(t string) []sdk.Handler {
+// OfTenant serves the job types that end with a tenant's name.
+func (p Parts) OfTenant(t string) []sdk.Handler {
 	handlers := []sdk.Handler{
 		ams.PartyLookupLocal(t, p.Systems), ams.PayerLocalQuote(t, p.Systems), ams.PayeeQuote(t, p.Systems, p.refuseQuote()),
 		ams.PayeeCommitTransfer(t, p.Systems), ams.PayeeDepositTransfer(t, p.Systems), ams.PayeeLoanTransfer(t, p.Systems),
@@ -79,10 +84,10 @@ func (p Parts) ofTenant(t string) []sdk.Handler {
 		mojaloop.SendTransactionStateResponse(t, p.Scheme), mojaloop.PartyRegistrationOracle(t, p.Scheme))
 }
 
-// withReads gives handlers the health checks of what the jobs of some tenants call.
-func (p Parts) withReads(handlers []sdk.Handler, tenants ...string) []sdk.Handler {
-	checks := jobs.Reads(p.Systems, tenants...)
-	for _, t := range tenants {
+// withReads gives handlers the health checks of what the tenants' jobs call.
+func (p Parts) withReads(handlers []sdk.Handler) []sdk.Handler {
+	checks := jobs.Reads(p.Systems, p.Tenants...)
+	for _, t := range p.Tenants {
 		if p.Providers != nil {
 			if provider, has := p.Providers(t); has {
 				checks = append(checks, sdk.Reads("mobile money provider of "+t, provider.Health))

@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"runtime"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -59,4 +60,36 @@ func TestAReadMakesNoCallForEachTenant(t *testing.T) {
 			t.Errorf("%s allocates over a quarter more", name)
 		}
 	}
+}
+
+// The job type is computed, so no model names it.
+const ofTenantsJob = `<startEvent id="s"/><sequenceFlow id="f" sourceRef="s" targetRef="t"/>
+	<serviceTask id="t"><extensionElements><z:taskDefinition type='="account-identifier-" + bank'/></extensionElements></serviceTask>`
+
+func TestATenantsJobStreamsOpenWithItsFirstJob(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		h := taskHub{dev.Start(t, "", "--connectors.disabled", "account-identifier-greenbank"), t}
+		start := func(bank string) {
+			h.expect("POST /process-instances", `{"processDefinitionId": "p", "variables": {"bank": "`+bank+`"}}`, http.StatusOK)
+		}
+		expectCompleted := func(count int) (jobStreams int) {
+			t.Helper()
+			time.Sleep(3 * time.Second) // The streams open within a second, and the store follows.
+			const completed = `{"filter": {"processDefinitionId": "p", "state": "COMPLETED"}}`
+			h.expect("POST /process-instances/search", completed, http.StatusOK, fmt.Sprintf(`"totalItems":%d`, count))
+			return strings.Count(h.Manage("/debug/pprof/goroutine?debug=2").Body, "(*subscription).streamOnce(")
+		}
+		h.deployProcess(ofTenantsJob)
+		start("greenbank")
+		idle := expectCompleted(0)
+
+		h.Process = h.Again(syscall.SIGTERM)
+		one := expectCompleted(1)
+		start("bluebank")
+		both := expectCompleted(2)
+		start("bluebank")
+		if again := expectCompleted(3); one <= idle || both-one != one-idle || again != both {
+			t.Errorf("%d job streams without jobs, %d with one tenant's, %d with both tenants' and %d after another job", idle, one, both, again)
+		}
+	})
 }

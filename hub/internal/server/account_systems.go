@@ -135,8 +135,9 @@ type systemsByTenant = func(tenant string) (ams.System, bool)
 
 // openAccountSystems opens the account systems of all tenants, in dev with fault injection.
 func openAccountSystems(h *Host) (systemsByTenant, error) {
+	notesOf := observedNotes(h)
 	return perTenant(h.Hub.Tenants, func(t config.Tenant) (ams.System, error) {
-		memos := admitted.Routed{Otherwise: observedNotes(h, t.ID)}
+		memos := admitted.Routed{Otherwise: notesOf(t.ID)}
 		system, err := openAccountSystem(h.node, t, memos, h.ledgers[t.ID])
 		if err != nil {
 			return nil, fmt.Errorf("accountSystem: %w", err)

@@ -9,6 +9,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/records/restored"
 )
 
 // Scheme is an opened connector of a scheme or provider.
@@ -105,7 +106,7 @@ func startSchemes(h *Host) (paths []string, err error) {
 			paths = append(paths, path)
 		}
 		if len(c.Handlers) > 0 {
-			h.workers.serve(name, awaitRecovery(h, c.Handlers))
+			h.workers.serve(name, awaitRecovery(h, restored.NewBarrier(h.Client), c.Handlers))
 		}
 	})
 	return paths, startFailure(err)

@@ -9,7 +9,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/connectors/sdk/secret"
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
@@ -64,8 +63,11 @@ type generations struct {
 	keptMu sync.Mutex
 	kept   map[any]any
 
+	// subscribing guards slots and the start of workers.
+	subscribing sync.Mutex
+	slots       map[subscription]int
+
 	listening map[string]bool
-	slots     map[subscription]int
 	retiring  sync.WaitGroup
 	stopping  context.Context
 }
@@ -133,7 +135,8 @@ func (s *generations) node() *node {
 // dormantView returns a view with other settings, whose parts have no effect on the node. applied is nil for those of the file.
 func (s *generations) dormantView(ctx context.Context, applied config.Document) (process, error) {
 	p := s.root.view()
-	p.dormant, p.telemetry, p.workers.handlers = true, p.telemetry.Fork(), map[string][]sdk.Handler{}
+	p.dormant, p.telemetry = true, p.telemetry.Fork()
+	p.workers.beginGeneration()
 	p.listeners.routes, p.listeners.endpoints = http.NewServeMux(), map[string]endpoint{}
 	for pattern, handler := range p.listeners.common {
 		p.listeners.routes.Handle(pattern, handler)

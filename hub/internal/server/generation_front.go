@@ -25,6 +25,8 @@ const workerOperators = "operators"
 
 // openFront starts the workers and the listeners that the current generation needs, and that do not run yet.
 func (s *generations) openFront() {
+	s.subscribing.Lock()
+	defer s.subscribing.Unlock()
 	g := s.current.Load()
 	for _, name := range g.workers.names {
 		if s.behind.Load() == nil || name == workerOperators {
@@ -58,10 +60,8 @@ func (s *generations) subscribe(worker string, handlers []sdk.Handler) {
 
 func (s *generations) handler(key subscription) (_ sdk.Handler, release func()) {
 	g, release := s.acquire()
-	for _, h := range g.workers.handlers[key.worker] {
-		if h.Type() == key.jobType {
-			return h, release
-		}
+	if h, served := g.workers.served[key]; served {
+		return h, release
 	}
 	return postpone(key.jobType, errors.New("no tenant's settings serve this job any more")), release
 }

@@ -19,13 +19,15 @@ import (
 	"github.com/payhub/payhub/internal/platform/periodic"
 )
 
-// observedNotes is where a tenant's adapter records its intents for the payments without legs.
-func observedNotes(h *Host, tenantID string) guard.Notes {
+// observedNotes returns where each tenant's adapter records its intents for the payments without legs.
+func observedNotes(h *Host) func(tenantID string) guard.Notes {
 	var tenants []notes.Tenant
 	for _, t := range h.Hub.Tenants {
 		tenants = append(tenants, notes.Tenant{ID: t.ID, OverScheme: t.Scheme == tenant.SchemeMojaloop})
 	}
-	return notes.InJournals(h.Client, tenantID, tenants, api.TransferAPIs())
+	return func(tenantID string) guard.Notes {
+		return notes.InJournals(h.Client, tenantID, tenants, api.TransferAPIs())
+	}
 }
 
 // sweepObservedPayments watches for payments without legs that have stalled.
@@ -38,8 +40,7 @@ func sweepObservedPayments(h *Host, store *ops.Store) {
 }
 
 // awaitRecovery keeps a restored flow without legs from paying through a connector, because it may have been cancelled after the backup.
-func awaitRecovery(h *Host, handlers []sdk.Handler) []sdk.Handler {
-	barrier := restored.NewBarrier(h.Client)
+func awaitRecovery(h *Host, barrier *restored.Barrier, handlers []sdk.Handler) []sdk.Handler {
 	check := func(ctx context.Context, instance int64) error {
 		if barrier.Check(ctx, time.Time{}) == nil {
 			return nil

@@ -17,6 +17,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
+	"github.com/payhub/payhub/hub/internal/records/restored"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/phee"
 	"github.com/payhub/payhub/internal/phee/dialect"
@@ -54,7 +55,11 @@ func openPhee(h *Host, tenants []config.Tenant) (c Scheme, err error) {
 	case h.dev:
 		parts.Scheme = switchsim.New(parts.Inbound, directory(parts.Tenants, parts.Systems))
 	}
-	return Scheme{Handlers: phee.Handlers(parts)}, nil
+	barrier := restored.NewBarrier(h.Client)
+	for _, id := range parts.Tenants {
+		h.workers.serveOnDemand("phee", awaitRecovery(h, barrier, parts.OfTenant(id)))
+	}
+	return Scheme{Handlers: parts.Shared()}, nil
 }
 
 // usesPheeFlows reports whether a tenant's Mojaloop messages go to Payment Hub EE's flows. By default they do if it pays with a published one.

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams"
-	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/internal/authoring/scenario"
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/records/refund"
@@ -18,7 +17,8 @@ import (
 // WireScenario is a [scenario.Wiring]. It calls the functions that wire a node, but starts no listener, worker or background task.
 func WireScenario(settings *config.Loaded, mocks scenario.Mocks) (scenario.Hub, error) {
 	p := newProcess(Options{Config: settings, Log: io.Discard, mocks: &mocks})
-	p.dormant, p.workers.handlers = true, map[string][]sdk.Handler{}
+	p.dormant = true
+	p.workers.beginGeneration()
 	h := newHost(p, mocks.Client)
 	mockAccountSystems(h, mocks)
 	const caseYears = 200

@@ -61,6 +61,7 @@ func (f *follower) start(ctx context.Context) error {
 		}
 	})
 	p.poll(settings.PollInterval/2, f.confirmFile)
+	p.poll(demandInterval, f.subscribeOnDemand)
 	if p.Hub.Gateway == "" { // readiness does not depend on another process
 		p.onReady("settings", f.ready)
 	}

@@ -28,23 +28,36 @@ type workers struct {
 	// handlers are those of a generation, by the name of their worker. names has the order in which the workers start.
 	handlers map[string][]sdk.Handler
 	names    []string
+	// served has those handlers and the ones that start on demand.
+	served map[subscription]sdk.Handler
+	// onDemand has the groups without job streams so far, under each of their job types. Only subscribeOnDemand changes it later.
+	onDemand map[string]*handlerGroup
 	// life is the parent of the running workers' contexts, and stopAll ends it.
 	life    context.Context
 	stopAll context.CancelFunc
 }
 
+// beginGeneration removes all handlers.
+func (w *workers) beginGeneration() {
+	w.handlers, w.served, w.onDemand = map[string][]sdk.Handler{}, map[subscription]sdk.Handler{}, map[string]*handlerGroup{}
+}
+
 // serve adds handlers to a generation. They get jobs while it is the current one.
 func (w *workers) serve(name string, handlers []sdk.Handler) {
-	if len(w.node.Connectors.Disabled) > 0 {
-		handlers = slices.DeleteFunc(slices.Clone(handlers), func(h sdk.Handler) bool { return w.isDisabled(h.Type()) })
-		if len(handlers) == 0 {
-			return
-		}
+	if handlers = w.enabled(handlers); len(handlers) == 0 {
+		return
 	}
 	for w.handlers[name] != nil { // a custom scheme may have the name of a built-in worker
 		name += "+"
 	}
 	w.handlers[name], w.names = handlers, append(w.names, name)
+	for _, h := range handlers {
+		w.served[subscription{name, h.Type()}] = h
+	}
+}
+
+func (w *workers) enabled(handlers []sdk.Handler) []sdk.Handler {
+	return slices.DeleteFunc(slices.Clone(handlers), func(h sdk.Handler) bool { return w.isDisabled(h.Type()) })
 }
 
 // isDisabled reports whether connectors.disabled has a job type, and logs that.

@@ -1,0 +1,63 @@
+package server
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/payhub/payhub/connectors/sdk"
+)
+
+// A job stream costs goroutines and polls at every partition. Job types that exist once for each tenant therefore get their streams only
+// when the engine has such a job. The jobs decide, and not the deployed flows: an expression can compute a job type, and a running
+// instance can outlive its definition. A stream then stays open until the node stops.
+
+const (
+	// demandInterval is the longest that the first job of a group waits for its stream.
+	demandInterval = time.Second
+	// demandTimeout exceeds the time for which the gateway waits for a partition.
+	demandTimeout = 10 * time.Second
+)
+
+// handlerGroup has handlers that start together, so that a flow waits only at its first job.
+type handlerGroup struct {
+	worker   string
+	handlers []sdk.Handler
+}
+
+// serveOnDemand is serve for a group of handlers that few hubs need. Their health checks are not run.
+func (w *workers) serveOnDemand(name string, handlers []sdk.Handler) {
+	group := &handlerGroup{worker: name, handlers: w.enabled(handlers)}
+	for _, h := range group.handlers {
+		w.served[subscription{name, h.Type()}], w.onDemand[h.Type()] = h, group
+	}
+}
+
+// subscribeOnDemand starts the groups of the current generation that have jobs. If the engine cannot tell which do, it starts all.
+func (s *generations) subscribeOnDemand(ctx context.Context) {
+	w := s.current.Load().workers
+	if len(w.onDemand) == 0 || s.behind.Load() != nil {
+		return
+	}
+	reading, cancel := context.WithTimeout(ctx, demandTimeout)
+	defer cancel()
+	inUse, err := sdk.JobTypesInUse(reading, w.polling)
+	if ctx.Err() != nil || temporary(err) { // The open job streams warn of an engine that stays unavailable.
+		return
+	}
+	if err != nil {
+		w.node.log.Warn("the engine does not list the job types in use, as during an upgrade; all job streams are opened", "error", err)
+		inUse = slices.Collect(maps.Keys(w.onDemand))
+	}
+	s.subscribing.Lock()
+	defer s.subscribing.Unlock()
+	for _, jobType := range inUse {
+		if group := w.onDemand[jobType]; group != nil {
+			s.subscribe(group.worker, group.handlers)
+			for _, h := range group.handlers {
+				delete(w.onDemand, h.Type())
+			}
+		}
+	}
+}
