@@ -61,7 +61,7 @@ func (s *generations) subscribe(worker string, handlers []sdk.Handler) {
 func (s *generations) handler(key subscription) (_ sdk.Handler, release func()) {
 	g, release := s.acquire()
 	if h, served := g.workers.served[key]; served {
-		return h, release
+		return h(), release
 	}
 	return postpone(key.jobType, errors.New("no tenant's settings serve this job any more")), release
 }

@@ -57,7 +57,7 @@ func openPhee(h *Host, tenants []config.Tenant) (c Scheme, err error) {
 	}
 	barrier := restored.NewBarrier(h.Client)
 	for _, id := range parts.Tenants {
-		h.workers.serveOnDemand("phee", awaitRecovery(h, barrier, parts.OfTenant(id)))
+		h.workers.serveOnDemand("phee", func() []sdk.Handler { return awaitRecovery(h, barrier, parts.OfTenant(id)) })
 	}
 	return Scheme{Handlers: parts.Shared()}, nil
 }

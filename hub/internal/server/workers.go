@@ -29,7 +29,7 @@ type workers struct {
 	handlers map[string][]sdk.Handler
 	names    []string
 	// served has those handlers and the ones that start on demand.
-	served map[subscription]sdk.Handler
+	served map[subscription]func() sdk.Handler
 	// onDemand has the groups without job streams so far, under each of their job types. Only subscribeOnDemand changes it later.
 	onDemand map[string]*handlerGroup
 	// life is the parent of the running workers' contexts, and stopAll ends it.
@@ -39,7 +39,7 @@ type workers struct {
 
 // beginGeneration removes all handlers.
 func (w *workers) beginGeneration() {
-	w.handlers, w.served, w.onDemand = map[string][]sdk.Handler{}, map[subscription]sdk.Handler{}, map[string]*handlerGroup{}
+	w.handlers, w.served, w.onDemand = map[string][]sdk.Handler{}, map[subscription]func() sdk.Handler{}, map[string]*handlerGroup{}
 }
 
 // serve adds handlers to a generation. They get jobs while it is the current one.
@@ -52,7 +52,7 @@ func (w *workers) serve(name string, handlers []sdk.Handler) {
 	}
 	w.handlers[name], w.names = handlers, append(w.names, name)
 	for _, h := range handlers {
-		w.served[subscription{name, h.Type()}] = h
+		w.served[subscription{name, h.Type()}] = func() sdk.Handler { return h }
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
@@ -23,14 +24,22 @@ const (
 // handlerGroup has handlers that start together, so that a flow waits only at its first job.
 type handlerGroup struct {
 	worker   string
-	handlers []sdk.Handler
+	handlers func() []sdk.Handler
 }
 
-// serveOnDemand is serve for a group of handlers that few hubs need. Their health checks are not run.
-func (w *workers) serveOnDemand(name string, handlers []sdk.Handler) {
-	group := &handlerGroup{worker: name, handlers: w.enabled(handlers)}
-	for _, h := range group.handlers {
-		w.served[subscription{name, h.Type()}], w.onDemand[h.Type()] = h, group
+// serveOnDemand is serve for a group of handlers that few hubs need. Their health checks are not run. It keeps only their job types, and
+// builds them again for their first job, because each has schemas of several kilobytes.
+func (w *workers) serveOnDemand(name string, build func() []sdk.Handler) {
+	group := &handlerGroup{worker: name, handlers: sync.OnceValue(func() []sdk.Handler { return w.enabled(build()) })}
+	for _, h := range w.enabled(build()) {
+		w.served[subscription{name, h.Type()}], w.onDemand[h.Type()] = group.lookup(h.Type()), group
+	}
+}
+
+func (g *handlerGroup) lookup(jobType string) func() sdk.Handler {
+	return func() sdk.Handler {
+		all := g.handlers()
+		return all[slices.IndexFunc(all, func(h sdk.Handler) bool { return h.Type() == jobType })]
 	}
 }
 
@@ -54,8 +63,8 @@ func (s *generations) subscribeOnDemand(ctx context.Context) {
 	defer s.subscribing.Unlock()
 	for _, jobType := range inUse {
 		if group := w.onDemand[jobType]; group != nil {
-			s.subscribe(group.worker, group.handlers)
-			for _, h := range group.handlers {
+			s.subscribe(group.worker, group.handlers())
+			for _, h := range group.handlers() {
 				delete(w.onDemand, h.Type())
 			}
 		}

@@ -53,7 +53,9 @@ func TestWhichGroupsOfHandlersStart(t *testing.T) {
 			w.polling, s.front, s.slots = w.client, p, map[subscription]int{}
 			w.beginGeneration()
 			for _, tenant := range []string{"green", "blue"} {
-				w.serveOnDemand("phee", []sdk.Handler{postpone("quote-"+tenant, nil), postpone("commit-"+tenant, nil)})
+				w.serveOnDemand("phee", func() []sdk.Handler {
+					return []sdk.Handler{postpone("quote-"+tenant, nil), postpone("commit-"+tenant, nil)}
+				})
 			}
 			s.current.Store(&generation{Host: &Host{process: p}})
 			s.subscribeOnDemand(t.Context())
