@@ -100,6 +100,7 @@ func (s tortureSteps) addSuites() {
 	s.add("badday-nodes", "operating guides", verboseTest+"-run='^TestTheOperatingGuidesOnThreeMachines$' ./test/production")
 	s.add("badday-nodes", "rolling upgrade", verboseTest+"-run='^TestARollingUpgradeFromTheLastRelease$' ./test/production")
 	s.add("badday-nodes", "random chores", verboseTest+"-run='^TestRandomChoresEndInARestore$' ./test/production")
+	s.add("badday-nodes", "1,000 tenants", verboseTest+"-run='^TestANodeServesAThousandTenantsInOneGiB$/postgres/1000' ./test/production")
 	s.add("kubernetes", "the guide", verboseTest+"-run='^TestTheGuideForKubernetes$' ./test/production")
 	s.add("long", "the bad day's single events", verboseTest+"-run='^TestCase$' ./test/badday")
 	s.add("long", "submissions in doubt, restored and large",
