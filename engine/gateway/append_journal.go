@@ -9,11 +9,8 @@ import (
 	"google.golang.org/grpc/status"
 )
 
-// The limits of a client's journal entry, in bytes.
-const (
-	maxEntryName      = 256
-	maxEntryVariables = 64 << 10
-)
+// maxEntryName limits the name of a client's journal entry, in bytes.
+const maxEntryName = 256
 
 const noJournal = "Expected to append to the journal of process instance %d, but no such journal was found"
 
@@ -48,8 +45,9 @@ func parseEntry(name, variables string) (record.Document, error) {
 	if n := len(name); n == 0 || n > maxEntryName {
 		return nil, status.Errorf(codes.InvalidArgument, "the name of the journal entry has %d bytes, expected 1 to %d", n, maxEntryName)
 	}
-	if n := len(variables); n > maxEntryVariables {
-		return nil, status.Errorf(codes.InvalidArgument, "the variables of the journal entry have %d bytes, expected at most %d", n, maxEntryVariables)
+	if n := len(variables); n > record.MaxEntryVariables {
+		const tooLarge = "the variables of the journal entry have %d bytes, expected at most %d"
+		return nil, status.Errorf(codes.InvalidArgument, tooLarge, n, record.MaxEntryVariables)
 	}
 	return parseVariables(variables)
 }

@@ -145,3 +145,6 @@ func (x *CreateExtras) fields(c *Codec) {
 		v.Variables.fields(c)
 	})
 }
+
+// MaxEntryVariables limits the variables of a client's journal entry, in bytes of JSON.
+const MaxEntryVariables = 64 << 10

@@ -113,6 +113,7 @@ func TestHarmfulSettingsAreRejected(t *testing.T) {
 		for _, c := range []struct{ content, want string }{
 			{"", "has no tenant"},
 			{tenantsWith(acme + "}, {id: bank" + strings.Join(numbers(999), "}, {id: bank")), "has 1001 tenants, and a hub serves at most 1000"},
+			{tenantsWith(acme + "}, {id: " + strings.Repeat("b", 64<<10)), "at most 65536 can be applied"},
 			{tenantsWith(acme + ", payerLimit: []"), "payerLimit"},
 			{tenantsWith(acme + ", payerLimits: [{period: year, count: 1}]"), "period must be"},
 			{tenantsWith(acme + ", routes: [{rails: [nowhere]}]"), "nowhere"},

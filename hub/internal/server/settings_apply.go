@@ -45,6 +45,9 @@ func (f *follower) Propose(ctx context.Context, c settings.Change) (settings.Cha
 		return c, f.reject(err)
 	}
 	c.Base, c.Document = history.Latest().Number, next.String()
+	if err := settings.CheckSize(c.Document); err != nil {
+		return c, f.reject(err)
+	}
 	if c.Diff = base.Diff(next, settingsKinds); len(c.Diff) == 0 {
 		c.Diff = []string{"no value changes"}
 	}

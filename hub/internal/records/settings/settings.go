@@ -152,6 +152,16 @@ func (l Log) Append(ctx context.Context, action contract.OperatorAction, c Chang
 	return v, nil
 }
 
+// CheckSize rejects a document that [Log.Append] could not store, before it costs an approval.
+func CheckSize(document string) error {
+	entry, err := json.Marshal(documentEntry{document})
+	if err == nil && len(entry) > record.MaxEntryVariables {
+		const tooLarge = "they have %d bytes as JSON, and at most %d can be applied: keep the tenants in the nodes' files instead"
+		return fmt.Errorf(tooLarge, len(entry), record.MaxEntryVariables)
+	}
+	return err
+}
+
 // Superseded is the error for a change whose base is no longer the latest version.
 func Superseded(latest Version) error {
 	return fmt.Errorf("%w: version %d was applied after this request, so its diff is out of date", ErrRejected, latest.Number)
