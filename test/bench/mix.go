@@ -119,7 +119,9 @@ func (m *mixer) order(draw *rand.Rand, isPayout bool) map[string]any {
 	return order
 }
 
-func keyOf(draw *rand.Rand) string { return uuid.NewSHA1(uuid.Nil, fmt.Append(nil, draw.Uint64())).String() }
+func keyOf(draw *rand.Rand) string {
+	return uuid.NewSHA1(uuid.Nil, fmt.Append(nil, draw.Uint64())).String()
+}
 
 // batch pays the wages of one employer.
 func (m *mixer) batch(ctx context.Context, rows int) error {

@@ -156,7 +156,7 @@ func (l Log) Append(ctx context.Context, action contract.OperatorAction, c Chang
 func CheckSize(document string) error {
 	entry, err := json.Marshal(documentEntry{document})
 	if err == nil && len(entry) > record.MaxEntryVariables {
-		const tooLarge = "they have %d bytes as JSON, and at most %d can be applied: keep the tenants in the nodes' files instead"
+		const tooLarge = "they have %d bytes as JSON, and at most %d can be applied: serve some tenants from another hub"
 		return fmt.Errorf(tooLarge, len(entry), record.MaxEntryVariables)
 	}
 	return err
