@@ -43,6 +43,8 @@ type database struct {
 	server bool
 	// cancelledWaits counts how often a server has stopped waiting for its standby. It is nil for a file.
 	cancelledWaits *atomic.Uint64
+	// standby serves some reads of a server, and may be nil.
+	standby *standby
 }
 
 // isServer tells whether an address is that of a server, not the path of a file.

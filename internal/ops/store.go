@@ -41,7 +41,6 @@ const (
 type Store struct {
 	database
 	options options
-	standby *standby // nil without one
 
 	lock       sync.Mutex // one writer at a time
 	writer     *sql.Conn  // nil before the first Apply, and after an error

@@ -87,7 +87,7 @@ func (m *mixer) round(ctx context.Context, payments int) (result, error) {
 	})
 	s.made += float64(payments)
 	r.databaseCPU = milliseconds(cpuOfTree(s.database.PID())-database) / float64(payments)
-	s.bench.say("mix: %d payments, %.0f/s, %.2f ms CPU each, and %.2f of PostgreSQL; %s", payments, r.perSecond, r.cpu, r.databaseCPU, machine())
+	s.bench.say("mix: %d payments, %.0f/s, %.2f ms CPU each, %.2f of PostgreSQL; %s", payments, r.perSecond, r.cpu, r.databaseCPU, machine())
 	return r, err
 }
 

@@ -142,7 +142,7 @@ func TestRefusedConfigurationsSayWhatWhereAndTheCure(t *testing.T) {
 		{name: "role", args: []string{"--roles", "[broker]"}, want: []string{`roles (from flag --roles) is "broker": must be engine, gateway, hub, connectors`}},
 		{name: "operations from a rumour", args: []string{"--operations.source", "rumour"}, want: []string{`operations.source`, `is "rumour": must be engine or kafka`}},
 		{name: "operations kept for a moment", args: []string{"--operations.retention", "5m"}, want: []string{"operations.retention", "must be 0s, or at least 1h0m0s"}},
-		{name: "standby of a file", args: []string{"--operations.standby", "postgres://127.0.0.1/x"}, want: []string{`needs an operations.store`}},
+		{name: "file's standby", args: []string{"--operations.standby", "postgres://127.0.0.1/x"}, want: []string{`needs an operations.store`}},
 		{name: "standby", args: []string{"--operations.standby", "host=x"}, want: []string{`operations.standby`, `must begin with postgres://`}},
 		{name: "store", args: []string{"--operations.store", "mysql://me:geheim@x"}, want: []string{`is "mysql://me:********@x": must be sqlite`}},
 		{name: "sqlite in a cluster", args: []string{"--engine.clusterSize", "3"}, want: []string{"a cluster needs postgres://… or none"}},
