@@ -3,6 +3,7 @@ package ops
 import (
 	"path/filepath"
 	"testing"
+	"time"
 )
 
 // manyPayments opens a store with n payments, ten a second. Every tenth pays one merchant 10.00, every fiftieth is aborted, and every
@@ -98,5 +99,5 @@ func BenchmarkMillionPayments(b *testing.B) {
 	for _, state := range []string{"", "ACTIVE", "INCIDENT", "TERMINATED"} {
 		run("instances "+state, func() error { _, err := s.Instances(b.Context(), InstanceFilter{State: state}, Page{}); return err })
 	}
-	run("overview", func() error { _, err := s.Overview(b.Context()); return err })
+	run("overview", func() error { _, err := s.Overview(b.Context(), time.Now()); return err })
 }

@@ -48,14 +48,14 @@ type PartitionProgress struct {
 const overviewMinutes = 60
 
 // Overview reads how things are.
-func (s *Store) Overview(ctx context.Context) (Overview, error) {
-	now := time.Now().UnixMilli()
-	o := Overview{Payments: map[string]int64{}, Partitions: []PartitionProgress{}}
+func (s *Store) Overview(ctx context.Context, now time.Time) (Overview, error) {
+	partitions, err := s.Partitions(ctx)
+	o := Overview{Payments: map[string]int64{}, Partitions: partitions}
 	for _, state := range transferStates {
 		o.Payments[string(state)] = 0
 	}
 	return o, errors.Join(
-		s.unsettled(ctx, &o), s.rates(ctx, now, &o), s.partitions(ctx, &o),
+		err, s.unsettled(ctx, &o), s.rates(ctx, now.UnixMilli(), &o),
 		s.one(ctx, `SELECT (SELECT count(*) FROM incidents WHERE resolved_at = 0), (SELECT count(*) FROM inbound WHERE open = 1),
 			(SELECT count(*) FROM inbound WHERE open = 1 AND source <> ?), (SELECT count(*) FROM break_cases WHERE state = 'OPEN')`,
 			[]any{BreakSource}, func(r row) error { return r.Scan(&o.OpenIncidents, &o.OpenOrphans, &o.OpenMessages, &o.OpenBreaks) }),
@@ -125,15 +125,17 @@ func (s *Store) rates(ctx context.Context, now int64, o *Overview) error {
 	return errors.Join(err, settled)
 }
 
-// partitions tells how far the store is.
-func (s *Store) partitions(ctx context.Context, o *Overview) error {
-	return s.each(ctx, "SELECT partition, position, timestamp, written_at FROM positions ORDER BY partition", nil, func(r row) error {
+// Partitions tells how far the store is in each partition.
+func (s *Store) Partitions(ctx context.Context) ([]PartitionProgress, error) {
+	partitions := []PartitionProgress{}
+	err := s.each(ctx, "SELECT partition, position, timestamp, written_at FROM positions ORDER BY partition", nil, func(r row) error {
 		var p PartitionProgress
 		err := r.Scan(&p.Partition, &p.Position, &p.Timestamp, &p.WrittenAt)
 		if p.WrittenAt > 0 {
 			p.Lag = max(0, p.WrittenAt-p.Timestamp)
 		}
-		o.Partitions = append(o.Partitions, p)
+		partitions = append(partitions, p)
 		return err
 	})
+	return partitions, err
 }

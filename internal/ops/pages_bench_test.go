@@ -129,15 +129,17 @@ func consolePages(ctx context.Context, s *Store) map[string]func() error {
 		"by error":                payments(TransferFilter{Error: "closed"}),
 		"requests":                payments(TransferFilter{Requests: true}),
 		"processes":               func() error { return errorOf(s.Definitions(ctx, DefinitionFilter{Latest: true}, Page{})) },
-		"overview":                func() error { return errors.Join(errorOf(s.Overview(ctx)), errorOf(s.Volumes(ctx, "24h", time.Now()))) },
-		"30 days":                 func() error { return errorOf(s.Volumes(ctx, "30d", time.Now())) },
-		"payments":                payments(TransferFilter{}),
-		"search":                  func() error { return errorOf(s.Search(ctx, "t-1500002")) },
-		"search receipt":          func() error { return errorOf(s.Search(ctx, "qk1500002")) },
-		"search amount":           func() error { return errorOf(s.Search(ctx, "USD 1.00")) },
-		"search SMS":              func() error { return errorOf(s.Search(ctx, "QK1500002 Confirmed. USD1.00 received from 254708374149")) },
-		"money":                   func() error { return errorOf(s.ReadMoney(ctx, "30d", time.Now())) },
-		"suspense":                func() error { return errorOf(s.OpenSuspense(ctx, Period{}, Page{})) },
+		"overview": func() error {
+			return errors.Join(errorOf(s.Overview(ctx, time.Now())), errorOf(s.Volumes(ctx, "24h", time.Now())))
+		},
+		"30 days":        func() error { return errorOf(s.Volumes(ctx, "30d", time.Now())) },
+		"payments":       payments(TransferFilter{}),
+		"search":         func() error { return errorOf(s.Search(ctx, "t-1500002")) },
+		"search receipt": func() error { return errorOf(s.Search(ctx, "qk1500002")) },
+		"search amount":  func() error { return errorOf(s.Search(ctx, "USD 1.00")) },
+		"search SMS":     func() error { return errorOf(s.Search(ctx, "QK1500002 Confirmed. USD1.00 received from 254708374149")) },
+		"money":          func() error { return errorOf(s.ReadMoney(ctx, "30d", time.Now())) },
+		"suspense":       func() error { return errorOf(s.OpenSuspense(ctx, Period{}, Page{})) },
 		"instances": func() error {
 			return errorOf(s.Instances(ctx, InstanceFilter{State: "ACTIVE", ProcessID: "pay"}, Page{}))
 		},

@@ -154,7 +154,7 @@ func checkTenantRates(t *testing.T, s *Store) {
 	expect := func(when string, want int64, counted bool) {
 		t.Helper()
 		for tenant, want := range map[string]int64{"green": want, "blue": want, "red": 0} {
-			o, err := s.Overview(WithTenants(t.Context(), []string{tenant}))
+			o, err := s.Overview(WithTenants(t.Context(), []string{tenant}), time.Now())
 			mustSucceed(t, err)
 			if got := o.Minutes[minuteOf(at-o.Minutes[0].At)].Started; got != want {
 				t.Errorf("%s: %s has started %d payments, want %d", when, tenant, got, want)

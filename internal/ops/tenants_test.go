@@ -122,7 +122,7 @@ func checkTenantViews(t *testing.T, address string) {
 	must(s.Apply(t.Context(), c)) // last, because it keeps SQLite's only writing connection
 	for tenants, want := range map[string]string{"green": "1 1 3 3 0", "blue": "2 2 1 1 1", "blue green": "2 2 4 4 1", "red": "0 0 0 0 0", "": "0 0 0 0 0"} {
 		ctx := WithTenants(t.Context(), strings.Fields(tenants))
-		overview, e1 := s.Overview(ctx)
+		overview, e1 := s.Overview(ctx, time.Now())
 		volumes, e2 := s.Volumes(ctx, "1h", now)
 		instances, e3 := s.Instances(ctx, InstanceFilter{}, Page{Total: true})
 		actions, e4 := NewJournal(s).Actions(ctx, ActionFilter{}, Page{})

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"reflect"
 	"testing"
+	"time"
 
 	"github.com/payhub/payhub/internal/ops"
 )
@@ -105,7 +106,7 @@ func TestClocksOfNodesMayDiffer(t *testing.T) {
 				t.Errorf("%s ended before it began", x.TransactionID)
 			}
 		}
-		overview, err := store.Overview(t.Context())
+		overview, err := store.Overview(t.Context(), time.Now())
 		if err != nil || len(overview.Partitions) != 1 || overview.Partitions[0].Lag < 0 {
 			t.Errorf("%+v %v", overview.Partitions, err)
 		}

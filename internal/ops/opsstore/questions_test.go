@@ -317,7 +317,7 @@ func TestPaymentsAreFoundByTheirError(t *testing.T) {
 }
 
 func overview(t *testing.T, store *ops.Store) {
-	o, err := store.Overview(t.Context())
+	o, err := store.Overview(t.Context(), time.Now())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"time"
 
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/flows/contract"
@@ -104,7 +105,7 @@ func content(t rapid.TB, store *ops.Store) string {
 	add(store.Definitions(ctx, ops.DefinitionFilter{}, page))
 	add(store.Inbox(ctx, ops.InboundFilter{}, page))
 	add(batches(t, store))
-	overview, err := store.Overview(ctx)
+	overview, err := store.Overview(ctx, time.Now())
 	overview.Minutes = nil // they depend on the time of the question
 	for i := range overview.Partitions {
 		overview.Partitions[i].WrittenAt, overview.Partitions[i].Lag = 0, 0

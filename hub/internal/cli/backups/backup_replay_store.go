@@ -82,7 +82,7 @@ func inspectStore(ctx context.Context, address string) (storeContents, error) {
 		return storeContents{}, err
 	}
 	defer store.Close()
-	overview, err := store.Overview(ctx)
+	partitions, err := store.Partitions(ctx)
 	if err != nil {
 		return storeContents{}, err
 	}
@@ -91,7 +91,7 @@ func inspectStore(ctx context.Context, address string) (storeContents, error) {
 		return storeContents{}, err
 	}
 	mark, err := ops.TailMark(ctx, store)
-	return storeContents{usedAt: usedAt, partitions: overview.Partitions, isTail: mark != 0}, err
+	return storeContents{usedAt: usedAt, partitions: partitions, isTail: mark != 0}, err
 }
 
 // moveStore takes the operations store to the end of a replay. The store cannot go back to any point, so it is rewound to the base and
@@ -162,11 +162,11 @@ func (m storeMove) prepareTail(ctx context.Context) (needsRewind bool, err error
 	if !isNeeded {
 		return true, ops.ClearTail(ctx, m.previous)
 	}
-	overview, err := m.lists.Overview(ctx)
+	partitions, err := m.lists.Partitions(ctx)
 	if err != nil {
 		return false, err
 	}
-	if slices.ContainsFunc(overview.Partitions, func(p ops.PartitionProgress) bool { return p.Position > m.ends[p.Partition] }) {
+	if slices.ContainsFunc(partitions, func(p ops.PartitionProgress) bool { return p.Position > m.ends[p.Partition] }) {
 		return false, errors.New("the recovery of the last restore has not finished, and only --tail has what it needs. " +
 			"Name another, empty --tail. Recover, move that tail to the place of the earlier one, and recover again")
 	}

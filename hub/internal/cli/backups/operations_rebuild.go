@@ -137,14 +137,14 @@ func (r *operationsRebuild) fill(ctx context.Context, reader auditReader, option
 
 // checkStore fails unless a store is empty or may be continued, and returns where it ends.
 func (r *operationsRebuild) checkStore(ctx context.Context, store *ops.Store, ends map[int32]int64) (seams, error) {
-	now, err := store.Overview(ctx)
+	partitions, err := store.Partitions(ctx)
 	switch {
 	case err != nil:
 		return nil, kit.Failed(r.what, err.Error(), "")
-	case len(now.Partitions) > 0 && !r.resume:
+	case len(partitions) > 0 && !r.resume:
 		return nil, kit.Failed(r.what, "there are records in this store already", "name a new file or an empty schema, or add --resume")
 	}
-	seams, err := seamsOf(now.Partitions, ends)
+	seams, err := seamsOf(partitions, ends)
 	if err != nil {
 		return nil, kit.Failed(r.what, err.Error(), "use a copy of the store from before the backup, or a later backup")
 	}

@@ -23,7 +23,7 @@ func (a *API) overview(r *request) (any, error) {
 	if body.Volumes, err = a.store.Volumes(ctx, cmp.Or(q.Get("period"), "24h"), a.now()); err != nil {
 		return nil, err
 	}
-	body.Overview, err = a.store.Overview(ctx)
+	body.Overview, err = a.store.Overview(ctx, a.now())
 	return body, err
 }
 

@@ -125,8 +125,8 @@ func OpenStore(ctx context.Context, address string) (*ops.Store, error) {
 	if err != nil {
 		return nil, err
 	}
-	overview, err := store.Overview(ctx)
-	if err == nil && len(overview.Partitions) == 0 {
+	partitions, err := store.Partitions(ctx)
+	if err == nil && len(partitions) == 0 {
 		err = errors.New("the operations store has no records")
 	}
 	if err != nil {
@@ -146,9 +146,9 @@ func Since(restore restored.Restore, given time.Time) time.Time {
 // sinceOf moves the start of a recovery back to the end of the old store. That is earlier if a second restore has come before the
 // recovery of the first.
 func sinceOf(ctx context.Context, old *ops.Store, since time.Time) (time.Time, error) {
-	overview, err := old.Overview(ctx)
+	partitions, err := old.Partitions(ctx)
 	var end int64
-	for _, p := range overview.Partitions {
+	for _, p := range partitions {
 		end = max(end, p.Timestamp)
 	}
 	if end > 0 && end < since.UnixMilli() {
