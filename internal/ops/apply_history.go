@@ -52,8 +52,8 @@ func (t *transaction) history(key int64, change *InstanceChange, sizes map[int64
 		t.exec(`INSERT INTO history_parts (instance_key, byte_offset, events)
 			SELECT instance_key, parts_size, events FROM histories WHERE instance_key = ?`, key)
 		t.exec("UPDATE histories SET parts_size = parts_size + octet_length(events), events = '' WHERE instance_key = ?", key)
-	case t.packed[key] && lines != "":
-		t.appendHistory(key, change.LastKey, packHistory(lines, size))
+	case t.packers[key] != nil && lines != "":
+		t.appendHistory(key, change.LastKey, packHistory(t.packers[key], lines, size))
 	case lines != "" || !stored:
 		t.appendHistory(key, change.LastKey, lines)
 	}

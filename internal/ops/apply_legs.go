@@ -83,7 +83,7 @@ func (t *transaction) paymentWithLegs(key int64, before *storedPayment, change *
 	keepOriginalStart(t, key, before, p.History.Original, counted)
 	state, stored := string(status.State), string(text)
 	if t.store.server {
-		stored, t.packed[key] = packFacts(p, text), true
+		stored, t.packers[key] = packFacts(p, text), packerOf(p)
 	}
 	t.execRow(putPayment, 1, key, kindTransfer, f.TransactionID, f.Labels.ClientRef, f.Labels.CorrelationID, f.Tenant, f.PayeeTenant,
 		partyText(f.Payer), partyText(f.Payee), f.payerFSP(), f.payeeFSP(), f.Amount.Value, sortedAmount(f.Amount.Value), f.Amount.Currency,

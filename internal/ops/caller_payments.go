@@ -147,7 +147,6 @@ func (f CallerFilter) unnamedOfCustomers(ctx context.Context, s *Store) (conditi
 // namedOfCustomers walks the payments of a few customers. With many customers or a further filter, it reads all their payments, unless
 // those are both many and frequent enough to fill a page in list order.
 func (f CallerFilter) namedOfCustomers(ctx context.Context, s *Store) (condition, error) {
-	const sample, frequent = 5_000, 5
 	filter := f.ofKind(kindTransfer)
 	names, err := s.namesInUse(ctx, namesOfCustomers(f.Customers))
 	if err != nil {
@@ -166,17 +165,28 @@ func (f CallerFilter) namedOfCustomers(ctx context.Context, s *Store) (condition
 		filter.leadByKeys(s.amongKeys(), keys)
 		return filter.condition, err
 	}
-	newest := "SELECT instance_key FROM payments WHERE kind = '" + kindTransfer + "' ORDER BY started_at DESC" + limitClause(sample)
-	n, err := s.countUpTo(ctx, "SELECT 1 AS one FROM ("+newest+") AS payments WHERE "+isOwn, args, frequent)
+	isFrequent, err := s.areFrequent(ctx, names, frequencySample)
 	if err != nil {
 		return condition{}, err
 	}
-	if n == frequent {
+	if isFrequent {
 		filter.where(isOwn, args...)
 	} else {
 		filter.leadByKeys(s.amongResults(own.query), own.args...)
 	}
 	return filter.plan(ctx, s, "")
+}
+
+// frequencySample is the number of the newest payments that tell whether a name is frequent.
+const frequencySample = 5_000
+
+// areFrequent reports whether several of some newest payments have one of the names.
+func (s *Store) areFrequent(ctx context.Context, names []string, sample int) (bool, error) {
+	const several = 5
+	hasName, args := hasOneOf(names)
+	newest := "SELECT instance_key FROM payments WHERE kind = '" + kindTransfer + "' ORDER BY started_at DESC" + limitClause(sample)
+	n, err := s.countUpTo(ctx, "SELECT 1 AS one FROM ("+newest+") AS payments WHERE "+hasName, args, several)
+	return n == several, err
 }
 
 // hasOneOf is the condition that a payment has one of some names.

@@ -24,7 +24,9 @@ type PaymentEvent struct {
 	// Snapshot is the folded journal after the change, as JSON.
 	Snapshot []byte `json:"-"`
 
-	topics []int64 // only while the event is being written
+	// These are set only while the event is being written.
+	topics    []int64
+	isCompact bool
 }
 
 // EventBlock is a run of events of one partition. The snapshots repeat each other, so they are compressed together: a line with the
@@ -36,24 +38,24 @@ type EventBlock struct {
 
 // blockCodec is safe for concurrent use.
 type blockCodec struct {
-	encoder *zstd.Encoder
-	decoder *zstd.Decoder
+	plain, compact *zstd.Encoder
+	decoder        *zstd.Decoder
 }
 
-func newBlockCodec() (c blockCodec) {
-	// Both fail only for invalid options.
-	c.encoder, _ = zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderConcurrency(1), zstd.WithWindowSize(1<<19))
-	c.decoder, _ = zstd.NewReader(nil)
-	return c
+func newBlockCodec() blockCodec {
+	return blockCodec{plain: newEncoder(), compact: newEncoder(zstd.WithEncoderDict(compactDictionary)), decoder: newDecoder()}
 }
 
 func (c blockCodec) encode(events []PaymentEvent) []byte {
 	index, _ := json.Marshal(events) // strings and numbers only
-	lines := [][]byte{index}
+	lines, encoder := [][]byte{index}, c.plain
 	for _, e := range events {
 		lines = append(lines, e.Snapshot)
+		if e.isCompact { // The dictionary halves the small blocks of a quiet partition.
+			encoder = c.compact
+		}
 	}
-	return c.encoder.EncodeAll(bytes.Join(lines, []byte("\n")), nil)
+	return encoder.EncodeAll(bytes.Join(lines, []byte("\n")), nil)
 }
 
 // Events decodes the block.

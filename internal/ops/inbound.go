@@ -136,38 +136,39 @@ func (s *Store) Inbox(ctx context.Context, f InboundFilter, p Page) (List[Inboun
 	return found, err
 }
 
-// InboundMessage gives one message from outside by its key, with its content and the payments that it may be about; ErrNotFound.
+// InboundMessage gives one message from outside by its key, with its content and without Matches; ErrNotFound.
 // Of a message that was received several times it is the first.
 func (s *Store) InboundMessage(ctx context.Context, key string) (i Inbound, err error) {
 	err = s.one(ctx, "SELECT "+inboundList.columns+" FROM inbound WHERE key = ? ORDER BY CASE WHEN outcome = 'duplicate' THEN 1 ELSE 0 END, since LIMIT 1", []any{key}, func(r row) error {
 		return inboundList.scan(r, &i)
 	})
-	if err != nil {
-		return i, err
-	}
-	i.Matches, err = s.matches(ctx, i)
 	return i, err
 }
 
 // matchTime is how far apart a payment and a message about it may be.
 const matchTime = 48 * time.Hour
 
-// matches finds payments that have facts in common with a message, most first. The instance that it is known to belong to is
+// MatchesOf finds payments that have facts in common with a message, most first. The instance that it is known to belong to is
 // not guessed.
-func (s *Store) matches(ctx context.Context, i Inbound) ([]Match, error) {
+func (s *Store) MatchesOf(ctx context.Context, i Inbound) ([]Match, error) {
 	f := i.Facts
-	var names condition
-	names.among("name", slices.DeleteFunc([]string{plainAmount(f.Amount.Value), f.Payer, f.Payee}, func(name string) bool { return name == "" }))
-	if len(names.args) == 0 {
-		return nil, nil
+	from, to := i.Since-matchTime.Milliseconds(), i.Since+matchTime.Milliseconds()
+	// Each lookup has the period, because a usual amount or a merchant has ever more payments outside of it.
+	var similar lookup
+	for _, party := range []string{f.Payer, f.Payee} {
+		query := "SELECT instance_key FROM payment_names WHERE " + prefixOf("name") + " = substr(?, 1, 64) AND listed_at BETWEEN ? AND ?"
+		similar.add(lookup{query: query, args: []any{storable(party), from, to}})
 	}
-	var c condition
-	c.where("kind = ?", kindTransfer)
-	c.where("instance_key IN (SELECT instance_key FROM payment_names"+names.sql()+")", names.args...)
-	c.where("(tenant = ? OR payee_tenant = ?)", i.Tenant, i.Tenant)
-	c.where("started_at BETWEEN ? AND ?", i.Since-matchTime.Milliseconds(), i.Since+matchTime.Milliseconds())
+	if amount := sortedAmount(f.Amount.Value); amount != "" {
+		const query = "SELECT instance_key FROM payments WHERE kind = ? AND amount_sorted = ? AND started_at BETWEEN ? AND ?"
+		similar.add(lookup{query: query, args: []any{kindTransfer, amount, from, to}})
+	}
+	var c paymentCondition
+	c.where("kind = ? AND (tenant = ? OR payee_tenant = ?)", kindTransfer, i.Tenant, i.Tenant)
+	c.leadByKeys(s.amongResults(similar.query), similar.args...)
+	query := "SELECT " + transferList.columns + " FROM payments" + c.sql() + " ORDER BY abs(started_at - ?) LIMIT 200"
 	var found []Match
-	err := s.each(ctx, "SELECT "+transferList.columns+" FROM payments"+c.sql()+" ORDER BY abs(started_at - ?) LIMIT 200", append(c.args, i.Since), func(r row) error {
+	err := s.eachBy(ctx, s.queries.queryForValues, query, append(c.args, i.Since), func(r row) error {
 		var t Transfer
 		err := transferList.scan(r, &t)
 		t.narrow(ctx)

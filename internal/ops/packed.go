@@ -16,34 +16,57 @@ import (
 // PostgreSQL compresses no row below 2 KB, and keeps each earlier version of a row until a vacuum. The store therefore packs the facts
 // and the history of a payment itself. Packed text is a zstd frame in base64, so that it shares a column with the plain text of other rows.
 
-// dictionary has the text that most payments have in common. It is a stored format: never change it, but add one with another id.
-//
-//go:embed packed.dict
-var dictionary []byte
+// The dictionaries have the text that most payments have in common. They are stored formats: never change one, but add another id.
+var (
+	//go:embed packed.dict
+	dictionary []byte
+	// compactDictionary also has the entropy tables, which a short frame would otherwise carry. [zstd.BuildDict] made it from the rows of
+	// a transfer, a payout, a batch and a refund, with their values removed.
+	//
+	//go:embed compact.dict
+	compactDictionary []byte
+)
 
 const dictionaryID = 1
 
-// The constructors fail only for invalid options.
+// isCompact reports whether a payment, which may be nil, is stored in the forms of data format 9. Such a payment starts only after that
+// format was raised, so no earlier release reads its rows.
+func isCompact(p *payment.Payment) bool { return p != nil && p.Terms.Rules > payment.FifthRules }
+
 var (
-	packer = sync.OnceValue(func() *zstd.Encoder {
-		e, _ := zstd.NewWriter(nil, zstd.WithEncoderDictRaw(dictionaryID, dictionary), zstd.WithEncoderLevel(zstd.SpeedFastest),
-			zstd.WithEncoderConcurrency(1), zstd.WithWindowSize(1<<17))
-		return e
-	})
-	unpacker = sync.OnceValue(func() *zstd.Decoder {
-		d, _ := zstd.NewReader(nil, zstd.WithDecoderDictRaw(dictionaryID, dictionary))
-		return d
-	})
+	packer        = sync.OnceValue(func() *zstd.Encoder { return newEncoder(zstd.WithEncoderDictRaw(dictionaryID, dictionary)) })
+	compactPacker = sync.OnceValue(func() *zstd.Encoder { return newEncoder(zstd.WithEncoderDict(compactDictionary)) })
+	unpacker      = sync.OnceValue(newDecoder)
 )
+
+func newEncoder(options ...zstd.EOption) *zstd.Encoder {
+	options = append(options, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderConcurrency(1), zstd.WithWindowSize(1<<19))
+	e, _ := zstd.NewWriter(nil, options...) // It fails only for invalid options.
+	return e
+}
+
+func newDecoder() *zstd.Decoder {
+	d, _ := zstd.NewReader(nil, zstd.WithDecoderDictRaw(dictionaryID, dictionary), zstd.WithDecoderDicts(compactDictionary)) // likewise
+	return d
+}
+
+// packerOf returns the encoder of a payment's facts and history.
+func packerOf(p *payment.Payment) *zstd.Encoder {
+	if isCompact(p) {
+		return compactPacker()
+	}
+	return packer()
+}
 
 // PreparePacking creates the process's codecs now. Only tests call it: a codec that is first used in a synctest bubble belongs to that.
 func PreparePacking() {
-	packer().EncodeAll([]byte{0}, nil)
+	pack(packer(), []byte{0})
+	pack(compactPacker(), []byte{0})
 	unpacker()
 }
 
-func pack(text []byte) string {
-	return base64.RawStdEncoding.EncodeToString(packer().EncodeAll(text, nil))
+func pack(packer *zstd.Encoder, text []byte) string {
+	return base64.RawStdEncoding.EncodeToString(packer.EncodeAll(text, nil))
 }
 
 func unpack(packed string) (text []byte, err error) {
@@ -65,7 +88,7 @@ func packFacts(p *payment.Payment, text []byte) string {
 	if p.Status().Code != "" {
 		return string(text)
 	}
-	return packedFactsPrefix + pack(text) + `"}`
+	return packedFactsPrefix + pack(packerOf(p), text) + `"}`
 }
 
 // customerIDs returns what [CallerFilter.Customers] can match.
@@ -96,12 +119,12 @@ const packedLines = "\x01"
 
 // packHistory returns the stored form of lines that extend a history. It packs only a history's beginning, because the limits of a long
 // one are in stored bytes.
-func packHistory(lines string, stored historySize) string {
+func packHistory(packer *zstd.Encoder, lines string, stored historySize) string {
 	const shortest, longest, beginning = 100, 16 << 10, 2 << 10
 	if len(lines) < shortest || len(lines) > longest || stored.parts+stored.tail > beginning {
 		return lines
 	}
-	return packedLines + pack([]byte(lines)) + "\n"
+	return packedLines + pack(packer, []byte(lines)) + "\n"
 }
 
 // historyText is the destination for wholeHistory in a query.

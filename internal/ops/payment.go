@@ -224,13 +224,16 @@ func firstOf(texts ...string) string {
 	return ""
 }
 
-// names is everything that a payment can be found by; an amount without the zeros at its end.
+// names is everything that a payment can be found by.
 func (f *facts) names() []string {
 	m := &f.Movements
 	all := []string{
-		f.TransactionID, f.Labels.ClientRef, f.Labels.CorrelationID, f.Payer.ID, f.Payee.ID, plainAmount(f.Amount.Value), f.QuoteID,
+		f.TransactionID, f.Labels.ClientRef, f.Labels.CorrelationID, f.Payer.ID, f.Payee.ID, f.QuoteID,
 		f.Original, f.Labels.BatchID, m.Hold.Reference, m.Credit.Reference, m.Book.Reference, m.Release.Reference,
 		f.Labels.traceID(), lowerASCII(f.Labels.RequestID), // A name with capitals would be in a second index.
+	}
+	if !isCompact(f.Payment) { // Only earlier releases look for this name, and not in the index payments_amount.
+		all = append(all, plainAmount(f.Amount.Value))
 	}
 	all = slices.AppendSeq(all, maps.Values(f.References))
 	all = slices.Concat(all, providerReferences(f.Payment), legTenantNames(f.Payment), holderNames(f.PayerLookup.Name, f.PayeeLookup.Name))

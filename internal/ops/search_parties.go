@@ -86,12 +86,44 @@ func (s *Store) takeHolder(ctx context.Context, f *PaymentFilter) (string, error
 	return name, nil
 }
 
-// ofHolder requires a payer or payee whose name has words that begin with a folded name.
-func (c *paymentCondition) ofHolder(s *Store, name string) {
+// ofHolder requires a payer or payee whose name has words that begin with a folded name. A frequent name is tested in list order, because
+// reading all of its payments takes longer as the history grows.
+func (c *paymentCondition) ofHolder(ctx context.Context, s *Store, name string) error {
 	const named = "SELECT instance_key FROM payment_names WHERE name >= ? AND name < ?"
-	bounds := []any{holderName + name, holderName + name + lastRune}
-	c.where("instance_key"+s.amongResults(named), bounds...)
-	c.lookups = append(c.lookups, lookup{query: named + " ORDER BY name", args: bounds})
+	all := lookup{query: named + " ORDER BY name", args: []any{holderName + name, holderName + name + lastRune}}
+	c.lookups = append(c.lookups, all)
+	names, err := s.frequentHolders(ctx, all)
+	if len(names) > 0 {
+		hasName, args := hasOneOf(names)
+		c.where(hasName, args...)
+	} else {
+		c.where("instance_key"+s.amongResults(named), all.args...)
+	}
+	return err
+}
+
+// frequentHolders returns the names in the range of a lookup, if testing the payments for each of them would soon fill a page.
+func (s *Store) frequentHolders(ctx context.Context, all lookup) (names []string, err error) {
+	const mostNames = 200
+	if _, isSelective, err := all.keys(ctx, s); err != nil || isSelective {
+		return nil, err
+	}
+	// Each step is one lookup in the index, however many payments a name has.
+	const distinct = `WITH RECURSIVE found (holder) AS (SELECT min(name) FROM payment_names WHERE name >= ? AND name < ?
+		UNION ALL SELECT (SELECT min(name) FROM payment_names WHERE name > holder AND name < ?) FROM found WHERE holder IS NOT NULL)
+		SELECT holder FROM found WHERE holder IS NOT NULL`
+	from, to := all.args[0], all.args[1]
+	err = s.each(forAllTenants(ctx), distinct+limitClause(mostNames+1), []any{from, to, to}, func(r row) error {
+		names = append(names, "")
+		return r.Scan(&names[len(names)-1])
+	})
+	if err != nil || len(names) == 0 || len(names) > mostNames {
+		return nil, err
+	}
+	if isFrequent, err := s.areFrequent(ctx, names, frequencySample/len(names)); err != nil || !isFrequent {
+		return nil, err
+	}
+	return names, nil
 }
 
 // OfHolder returns the latest few payments of a payer or payee whose name has words that begin with a text. Names are personal data, so
@@ -101,11 +133,17 @@ func (p PaymentRecords) OfHolder(ctx context.Context, text string) ([]Transfer, 
 	if len(name) < shortestName {
 		return nil, nil
 	}
-	const newest = "SELECT instance_key FROM payment_names WHERE name >= ? AND name < ? ORDER BY instance_key DESC LIMIT 1000"
-	var c paymentCondition
-	c.where("kind = ?", kindTransfer)
-	c.leadByKeys(p.store.amongResults(newest), holderName+name, holderName+name+lastRune)
-	found, err := list(ctx, p.store, transferList, c.condition, Page{Limit: mostNamed})
+	var filter paymentCondition
+	filter.where("kind = ?", kindTransfer)
+	if err := filter.ofHolder(ctx, p.store, name); err != nil {
+		return nil, err
+	}
+	filter.ofFewPayments(ctx)
+	c, err := filter.plan(ctx, p.store, "")
+	if err != nil {
+		return nil, err
+	}
+	found, err := list(ctx, p.store, transferList, c, Page{Limit: mostNamed})
 	visible := slices.DeleteFunc(found.Items, func(t Transfer) bool { return !t.isVisible(ctx) })
 	return visible[:min(len(visible), mostFound)], err
 }

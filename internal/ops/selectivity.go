@@ -56,6 +56,12 @@ func nameLookup(name string) lookup {
 	return lookup{query: "SELECT instance_key FROM payment_names WHERE name = ? ORDER BY instance_key", args: []any{name}}
 }
 
+// amountLookup takes the result of [sortedAmount].
+func amountLookup(amount string) lookup {
+	const query = "SELECT instance_key FROM payments WHERE kind IN (?, ?) AND amount_sorted = ? ORDER BY kind, amount_sorted, instance_key"
+	return lookup{query: query, args: []any{kindTransfer, kindRequest, amount}}
+}
+
 // indexed requires a value, if one is given, in one of some columns that have a prefix index.
 func (c *paymentCondition) indexed(value string, columns ...string) {
 	if value == "" {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/stdlib"
+	"github.com/klauspost/compress/zstd"
 )
 
 // transaction writes what one Apply brings, all or nothing. After an error it does nothing more, and commit tells the error.
@@ -29,9 +30,9 @@ type transaction struct {
 	// merged has the rows of execRow that are not in the batch yet.
 	merged []*mergedRows
 
-	events []PaymentEvent   // for writeEvents
-	packed map[int64]bool   // the instances whose histories are packed
-	owners map[int64]string // the column owner for the instances of payments with legs
+	events  []PaymentEvent          // for writeEvents
+	packers map[int64]*zstd.Encoder // for the instances whose histories are packed
+	owners  map[int64]string        // the column owner for the instances of payments with legs
 }
 
 // A writer finds its rows by their keys. A plan that was cached while a table was small would scan it until the next ANALYZE.
@@ -48,7 +49,8 @@ func (s *Store) begin(ctx context.Context) (t *transaction, err error) {
 			}
 			s.statements, s.texts = map[string]*sql.Stmt{}, map[string]string{}
 		}
-		t = &transaction{ctx: ctx, store: s, conn: s.writer, texts: s.texts, packed: map[int64]bool{}, owners: map[int64]string{}}
+		t = &transaction{ctx: ctx, store: s, conn: s.writer, texts: s.texts, owners: map[int64]string{}}
+		t.packers = map[int64]*zstd.Encoder{}
 		start := "BEGIN IMMEDIATE"
 		if s.server {
 			start, t.batch = beginOnServer, &pgx.Batch{}

@@ -109,7 +109,9 @@ func (s *Store) listTransfers(ctx context.Context, f PaymentFilter, owner string
 		return List[Transfer]{}, err
 	}
 	if holder != "" {
-		filter.ofHolder(s, holder)
+		if err := filter.ofHolder(ctx, s, holder); err != nil {
+			return List[Transfer]{}, err
+		}
 	}
 	if f.Flow != "" {
 		filter.ofFlow(f.Flow, f.Version)
@@ -182,7 +184,7 @@ func (f *TransferFilter) condition(andCollections bool) (c paymentCondition, err
 		if amount == "" {
 			return c, fmt.Errorf("%w: %q is not a decimal amount such as 10.50", ErrFilter, f.Amount)
 		}
-		c.named(plainAmount(f.Amount))
+		c.lookups = append(c.lookups, amountLookup(amount))
 		c.equal("amount_sorted", amount)
 	}
 	c.indexed(f.Tenant, "tenant")

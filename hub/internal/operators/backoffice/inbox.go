@@ -30,6 +30,9 @@ func (a *inboxAPI) showInbox(r *request) (any, error) {
 		return nil, err
 	}
 	message, err := a.store.InboundMessage(r.Context(), key)
+	if err == nil {
+		message.Matches, err = a.store.MatchesOf(r.Context(), message)
+	}
 	if err != nil {
 		return nil, err
 	}
