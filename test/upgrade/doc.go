@@ -28,6 +28,7 @@
 //   - responses, callbacks and payment events, on default settings: `test/upgrade/testdata/responses/`; `TestResponsesOfTheRelease`
 //   - the ids, body hashes, start variables and responses of every entrance; its requests, repeated on the release's data:
 //     `test/upgrade/testdata/entrances/`; `TestEntrancesOfTheRelease`
+//   - each payment, instance, step, incident, action, message and batch in a release's store: its own rows; `TestDataOfTheRelease`
 //   - stored data, audit streams, backups and the log's archive: `test/upgrade/testdata/formatN.tar.gz`; `test/upgrade`
 //   - running payments without legs finish; a tenant that relies on a retired flow must bind it:
 //     `test/upgrade/testdata/without-legs8.tar.gz`, which only d9c5d79a can record; `TestHubsThatPaidWithoutLegs`

@@ -28,6 +28,8 @@ type hub struct {
 	addresses executable.Addresses
 	// outside is nil unless the hub calls a rail.
 	outside *outside
+	// comparedFolders is nil unless the first start on each data folder compares the API with the rows that a release has stored there.
+	comparedFolders map[string]bool
 }
 
 func must(t *testing.T, err error) {
@@ -39,7 +41,15 @@ func must(t *testing.T, err error) {
 
 func (h *hub) start(args ...string) {
 	h.t.Helper()
+	data := args[slices.Index(args, "--data")+1]
+	if h.comparedFolders == nil || h.comparedFolders[data] {
+		h.launch(executable.Dev(args...))
+		return
+	}
+	h.comparedFolders[data] = true
+	stored := h.readStoredRows(data)
 	h.launch(executable.Dev(args...))
+	h.checkStoredRows(stored)
 }
 
 // startServer starts a production node on the data of payhub dev. It accepts payments, but no operator's request.

@@ -97,7 +97,11 @@ func testArchive(t *testing.T, format int) {
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			test(unpack[contents](t, archive(format)))
+			h, c := unpack[contents](t, archive(format))
+			if strings.HasPrefix(name, "finishes") { // The others replace the store.
+				h.comparedFolders = map[string]bool{}
+			}
+			test(h, c)
 		})
 	}
 }
