@@ -11,6 +11,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
+	"golang.org/x/sync/semaphore"
 
 	"github.com/payhub/payhub/internal/platform/retry"
 )
@@ -27,7 +28,8 @@ const (
 )
 
 // storeIdentity is equal on a primary and its physical standbys, and differs for any other server, database or schema.
-const storeIdentity = `(SELECT system_identifier FROM pg_control_system()) || ' ' || current_database() || ' ' || 'payments'::regclass::oid`
+const storeIdentity = `(SELECT system_identifier FROM pg_control_system()) || ' ' || current_database() || ' ' ||
+	coalesce(to_regclass('payments')::oid, 0)`
 
 // Positions in the WAL are comparable only within a timeline. The name of a WAL file begins with that.
 const (
@@ -50,8 +52,10 @@ func PreferStandby(ctx context.Context) context.Context {
 // standby is the pool of a server that serves reads in place of the primary.
 type standby struct {
 	pool *sql.DB
-	log  *slog.Logger
-	now  func() time.Time
+	// turns queues the queries before the pool, so that a wait for a busy connection does not count as a failure of the server.
+	turns *semaphore.Weighted
+	log   *slog.Logger
+	now   func() time.Time
 	// pausedUntil is in ms since the epoch.
 	pausedUntil atomic.Int64
 }
@@ -64,22 +68,27 @@ func (s *standby) serves(ctx context.Context) bool {
 // orPrimary returns a way to run one query on the standby, or else by onPrimary. Call release after closing its rows.
 func (s *standby) orPrimary(onPrimary queryFunc) (run queryFunc, release func()) {
 	var conn *sql.Conn
+	var hasTurn bool
 	release = func() {
 		if conn != nil {
 			conn.Close()
 		}
+		if hasTurn {
+			s.turns.Release(1)
+		}
 	}
 	return func(ctx context.Context, primary database, text string, args []any) (rows *sql.Rows, err error) {
+		if err := s.turns.Acquire(ctx, 1); err != nil {
+			return nil, err
+		}
+		if hasTurn = true; !s.serves(ctx) { // An earlier query has found it down.
+			return onPrimary(ctx, primary, text, args)
+		}
 		var wanted walPosition
 		if err := wanted.read(primary.read.QueryRowContext(ctx, primaryPosition)); err != nil {
 			return nil, err
 		}
-		// The address may lead to several standbys, so the connection that was checked runs the query.
-		waiting, cancel := context.WithTimeout(ctx, standbyWait)
-		defer cancel()
-		if conn, err = s.pool.Conn(waiting); err == nil {
-			err = awaitReplay(waiting, conn, wanted)
-		}
+		conn, err = s.connectAt(ctx, wanted)
 		if err == nil {
 			rows, err = conn.QueryContext(ctx, primary.sql(text), append([]any{pgx.QueryExecModeCacheDescribe}, args...)...)
 		}
@@ -91,6 +100,35 @@ func (s *standby) orPrimary(onPrimary queryFunc) (run queryFunc, release func())
 		s.pause(err)
 		return onPrimary(ctx, primary, text, args)
 	}, release
+}
+
+// connectAt returns a connection to a standby that has reached a position. The address may lead to several, so only that connection is
+// known to be current. The caller closes it unless it is nil.
+func (s *standby) connectAt(ctx context.Context, wanted walPosition) (*sql.Conn, error) {
+	ctx, cancel := context.WithTimeout(ctx, standbyWait)
+	defer cancel()
+	conn, err := s.pool.Conn(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return conn, awaitReplay(ctx, conn, wanted)
+}
+
+// CheckStandby returns why a list could not read the standby now. It returns nil without one, and while the primary is down.
+func (s *Store) CheckStandby(ctx context.Context) error {
+	var wanted walPosition
+	if s.standby == nil || s.one(forAllTenants(ctx), primaryPosition, nil, wanted.read) != nil {
+		return nil
+	}
+	if err := s.standby.turns.Acquire(ctx, 1); err != nil {
+		return fmt.Errorf("all %d connections are busy: %w", readers, err)
+	}
+	defer s.standby.turns.Release(1)
+	conn, err := s.standby.connectAt(ctx, wanted)
+	if conn != nil {
+		conn.Close()
+	}
+	return err
 }
 
 func (s *standby) pause(cause error) {
@@ -116,9 +154,9 @@ func awaitReplay(ctx context.Context, conn *sql.Conn, wanted walPosition) error 
 		case errors.Is(err, sql.ErrNoRows):
 			return errors.New("the server is no standby")
 		case err != nil:
-			return fmt.Errorf("wait for the standby to catch up: %w", err)
+			return fmt.Errorf("read its position in the WAL: %w", err)
 		case at.store != wanted.store:
-			return errors.New("it has another server's data, or another database or schema than operations.store")
+			return errors.New("it has another server's data, or another database or search_path than operations.store")
 		case at.timeline != wanted.timeline:
 			return fmt.Errorf("its last checkpoint is on timeline %d, and the primary is on %d", at.timeline, wanted.timeline)
 		case at.bytes >= wanted.bytes:

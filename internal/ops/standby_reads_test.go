@@ -53,7 +53,7 @@ func (r *standbyReader) wantStandby(payments int) {
 		if got != payments {
 			r.t.Fatalf("a list has %d payments, want %d", got, payments)
 		}
-		return onStandby
+		return onStandby && r.CheckStandby(r.t.Context()) == nil
 	})
 }
 
@@ -66,6 +66,20 @@ func (r *standbyReader) wantPrimary(payments int, cause string) {
 		}
 		return strings.Contains(r.log.String(), cause)
 	})
+	if r.CheckStandby(r.t.Context()) == nil {
+		r.t.Errorf("%s: the check passes", cause)
+	}
+}
+
+// wantQueue takes all turns. A further list must then wait until its caller gives up, and must not pause the standby.
+func (r *standbyReader) wantQueue() {
+	mustSucceed(r.t, r.standby.turns.Acquire(r.t.Context(), readers))
+	defer r.standby.turns.Release(readers)
+	ctx, cancel := context.WithTimeout(PreferStandby(r.t.Context()), 20*time.Millisecond)
+	defer cancel()
+	if err := r.one(ctx, "SELECT 1", nil, func(row) error { return nil }); err == nil || !r.standby.serves(ctx) {
+		r.t.Errorf("a list beside busy connections returns %v; the log has %s", err, &r.log)
+	}
 }
 
 func TestListsReadAStandbyOnlyWhileItIsCurrent(t *testing.T) {
@@ -82,7 +96,10 @@ func TestListsReadAStandbyOnlyWhileItIsCurrent(t *testing.T) {
 	if n, _ := r.read(WithTenants(PreferStandby(ctx), []string{"red"})); n != 0 {
 		t.Errorf("another tenant lists %d payments", n)
 	}
-	openWithStandby(t, primary.URL("lists"), standby.URL("other")).wantPrimary(1, "another database or schema")
+	for _, schema := range []string{"other", "public"} {
+		openWithStandby(t, primary.URL("lists"), standby.URL(schema)).wantPrimary(1, "another database or search_path")
+	}
+	r.wantQueue()
 
 	mustSucceed(t, standby.Exec(ctx, `DO $$ BEGIN PERFORM pg_wal_replay_pause();
 		WHILE pg_get_wal_replay_pause_state() <> 'paused' LOOP PERFORM pg_sleep(0.01); END LOOP; END $$`))

@@ -16,6 +16,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"golang.org/x/sync/semaphore"
 	"golang.org/x/sync/singleflight"
 
 	"github.com/jackc/pgx/v5/pgconn"
@@ -102,7 +103,7 @@ func Open(ctx context.Context, address string, chosen ...Option) (s *Store, err 
 			return nil, fmt.Errorf("operations store: %w", err)
 		}
 		if address := s.options.standby; address != "" {
-			s.standby = &standby{log: s.options.log, now: time.Now}
+			s.standby = &standby{turns: semaphore.NewWeighted(readers), log: s.options.log, now: time.Now}
 			if s.standby.pool, err = s.openPool(address, askTime, readers); err != nil {
 				return nil, errors.Join(fmt.Errorf("operations store's standby: %w", err), s.read.Close(), s.write.Close())
 			}

@@ -58,7 +58,7 @@ func (x examiner) examine(ctx context.Context, cluster *backoffice.Cluster) back
 	f.Reported = append(f.Reported, x.schemaWork(f.Now)...)
 	drift := func(ctx context.Context) []doctor.Finding { return driftFindings(ctx, x.process) }
 	awaitFindings := startChecks(ctx, x.troubledPlaces, x.missingRails, x.troubledSubmissions, x.unreachableMailboxes,
-		x.flowsWithoutLegs, drift, x.kafkaTopics, x.unloadedGossipKeys, x.streamGaps)
+		x.flowsWithoutLegs, drift, x.kafkaTopics, x.unloadedGossipKeys, x.streamGaps, x.unusableStandby)
 	// Each reader sets fields of its own.
 	readers := map[string]func(context.Context, *doctor.Facts) error{
 		"exporters": x.readExporters, "certificates": x.readCertificates, "api-keys": x.readKeys, "backup": x.readBackups,

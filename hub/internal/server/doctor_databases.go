@@ -49,6 +49,13 @@ func (x examiner) schemaWork(now time.Time) []doctor.Finding {
 	return doctor.SchemaWork(now, migratingSince, indexingSince)
 }
 
+func (x examiner) unusableStandby(ctx context.Context) []doctor.Finding {
+	if x.store == nil {
+		return nil
+	}
+	return doctor.Standby(x.store.CheckStandby(ctx))
+}
+
 // readDatabase returns the durability settings of the server at an address, and adds a node's connections to that server's sum.
 func readDatabase(ctx context.Context, f *doctor.Facts, address string, connections int) (l doctor.Ledger, err error) {
 	const query = `SELECT current_setting('fsync'), current_setting('synchronous_commit'), current_setting('synchronous_standby_names'),

@@ -56,3 +56,14 @@ func SchemaWork(now, migratingSince, indexingSince time.Time) (findings []Findin
 	report(indexingSince, maxIndexingTime, Warning, "The operations store's new indexes have taken %s, and some lists are slow without them.")
 	return findings
 }
+
+// Standby reports why the operations store's standby cannot serve lists, unless that is nil.
+func Standby(cause error) []Finding {
+	if cause == nil {
+		return nil
+	}
+	return []Finding{{
+		Check: "standby", Level: Warning, Problem: fmt.Sprintf("Lists read the primary, because operations.standby cannot be used: %v.", cause),
+		Fix: "Check that it streams from the primary, and that its address has the database and search_path of operations.store.",
+	}}
+}
