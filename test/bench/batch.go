@@ -59,12 +59,15 @@ func (c *payer) payBatch(ctx context.Context, id string, body []byte, rows int) 
 		return err
 	}
 	for {
-		var summary struct{ Successful, Ongoing int }
+		var summary struct {
+			Status              string
+			Successful, Ongoing int
+		}
 		if err := c.call(ctx, http.MethodGet, c.bases[0]+created.PollingPath, id, "", &summary); err != nil || summary.Successful == rows {
 			return err
 		}
-		if summary.Ongoing == 0 {
-			return fmt.Errorf("only %d rows were paid", summary.Successful)
+		if summary.Ongoing == 0 || summary.Status == "HELD" {
+			return fmt.Errorf("only %d rows were paid, and the batch is %s", summary.Successful, summary.Status)
 		}
 		if err := pause(ctx, 500*time.Millisecond); err != nil {
 			return err

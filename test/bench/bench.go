@@ -17,7 +17,7 @@ type options struct {
 	history                           string
 	quick, noZeebe, alone, profile    bool
 	runs, waiting, rows, finished     int
-	aged                              int
+	aged, stored                      int
 	soak, usualWindow, timeout        time.Duration
 }
 

@@ -159,13 +159,20 @@ func (s *installation) credentials(ctx context.Context) (access, error) {
 	}
 	roots := x509.NewCertPool()
 	roots.AppendCertsFromPEM(ca)
-	admin, err := tls.LoadX509KeyPair(filepath.Join(s.dir, "users/admin.crt"), filepath.Join(s.dir, "users/admin.key"))
+	admin, err := s.clientOf("admin", roots)
 	if err != nil {
 		return access{}, err
 	}
-	transport := &http.Transport{TLSClientConfig: &tls.Config{RootCAs: roots, Certificates: []tls.Certificate{admin}}}
 	key, err := s.shell(ctx, ". tenants/"+bank.PayerTenant+`.env; echo "$PAYHUB_TOKEN"`)
-	return access{scheme: "https://", management: &http.Client{Transport: transport}, roots: roots, apiKey: key}, err
+	return access{scheme: "https://", management: admin, roots: roots, apiKey: key}, err
+}
+
+// clientOf logs in with the certificate of one of init's users.
+func (s *installation) clientOf(user string, roots *x509.CertPool) (*http.Client, error) {
+	files := filepath.Join(s.dir, "users", user)
+	certificate, err := tls.LoadX509KeyPair(files+".crt", files+".key")
+	config := &tls.Config{RootCAs: roots, Certificates: []tls.Certificate{certificate}}
+	return &http.Client{Transport: &http.Transport{TLSClientConfig: config}}, err
 }
 
 // openAccounts writes to the ledgers' tables, because the API needs two approvals for each account.

@@ -54,6 +54,7 @@ var groups = []group{
 	{"replicated", "Fineract payments/s with three replicas, against one node", measureReplicatedPayments},
 	{"production", "three nodes from payhub init with PostgreSQL, against the last release: the basis of sizing", measureProduction},
 	{"database", "what a mix of payments costs PostgreSQL and those three nodes, against the last release", measureDatabase},
+	{"growth", "a payment with -stored payments in the store against none, and each console list against a tenth", measureGrowth},
 	{"aged", "those three nodes after 20,000 payments and after -aged, against a new cluster and the last release; sizes", measureAged},
 	{"statements", "SQL statements for a payment of those three nodes under 32 callers", measureStatements},
 	{"six-nodes", "what each of six nodes from payhub init does for a payment, against each of three, at the same rate", measureSixNodes},
@@ -86,6 +87,7 @@ func main() {
 	flag.IntVar(&o.rows, "rows", 100_000, "number of rows of the payroll")
 	flag.IntVar(&o.finished, "finished", 1_000_000, "number of finished payments in the group history")
 	flag.IntVar(&o.aged, "aged", 200_000, "number of payments before the last comparison of the group aged; 0 leaves that out")
+	flag.IntVar(&o.stored, "stored", 3_000_000, "number of payments in the larger store of the group growth")
 	flag.StringVar(&o.history, "history", "", "folder in which the group history keeps its payments for the next run (default: none)")
 	flag.IntVar(&o.waiting, "waiting", 10_000_000, "number of waiting instances")
 	flag.DurationVar(&o.soak, "soak", time.Hour, "duration of the soak")

@@ -49,9 +49,9 @@ func (s *installation) openCustomers(ctx context.Context) error {
 
 // mixer makes a bank's usual payments, with random customers, amounts and keys.
 type mixer struct {
-	hub           *installation
-	payer, payee  *payer
-	rounds, drawn atomic.Uint64
+	hub              *installation
+	payer, payee     *payer
+	batchRows, drawn atomic.Uint64
 }
 
 func newMixer(ctx context.Context, s *installation) (*mixer, error) {
@@ -125,10 +125,9 @@ func keyOf(draw *rand.Rand) string {
 
 // batch pays the wages of one employer.
 func (m *mixer) batch(ctx context.Context, rows int) error {
-	draw, round := m.draw(), int(m.rounds.Add(1))
-	key := keyOf(draw)
+	key, last := keyOf(m.draw()), int(m.batchRows.Add(uint64(rows)))
 	// Each batch has other payees, because the hub holds one that repeats an earlier one.
-	body, err := batchOf(key, rows, func(row int) (string, string) { return phone(0, 0), customerPhone(1, (round*rows+row)%customers) })
+	body, err := batchOf(key, rows, func(row int) (string, string) { return phone(0, 0), customerPhone(1, (last-row)%customers) })
 	if err != nil {
 		return err
 	}
