@@ -139,8 +139,7 @@ func (f CallerFilter) unnamedOfCustomers(ctx context.Context, s *Store) (conditi
 	}
 	filter.where(lacksCustomerNames)
 	filter.where("(1 = 0"+strings.Repeat(" OR facts LIKE ? ESCAPE '!'", len(f.Customers))+")", args...)
-	unnamed := lookup{query: "SELECT instance_key FROM payments WHERE " + lacksCustomerNames + " ORDER BY started_at"}
-	filter.lookups = slices.Insert(filter.lookups, 0, unnamed)
+	filter.lookups = slices.Insert(filter.lookups, 0, lookup{query: unnamedPayments})
 	return filter.plan(ctx, s, "")
 }
 

@@ -17,6 +17,9 @@ const customerName = "\x1fcustomer "
 // lacksCustomerNames is the condition of the index payments_unnamed. PostgreSQL expects few rows for this form, and nearly all for <>.
 const lacksCustomerNames = "CASE WHEN named_at = changed_at THEN 0 ELSE 1 END = 1"
 
+// unnamedPayments reads that index.
+const unnamedPayments = "SELECT instance_key FROM payments WHERE " + lacksCustomerNames + " ORDER BY started_at"
+
 // customers returns what [CallerFilter.Customers] can match.
 func (f *facts) customers() []string {
 	ids := []string{f.Payer.ID, f.Payee.ID, f.PayerLookup.Account, f.PayeeLookup.Account, f.Account, f.HookFee.Account}

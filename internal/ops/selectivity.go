@@ -189,8 +189,10 @@ func (c *paymentCondition) leadByKeys(among string, args ...any) {
 func (c *paymentCondition) plan(ctx context.Context, s *Store, sort string) (condition, error) {
 	if sort == "" || sort == transferList.first {
 		c.chooseWalk(s.database)
-		if len(c.walk.ranges) > 0 && len(c.lookups) == 1 && !c.lookups[0].precedesWalk { // No other filter can be more selective.
-			return c.condition, nil
+		if len(c.walk.ranges) > 0 && len(c.lookups) == 1 { // No other filter can be more selective.
+			if keysFirst, err := c.lookups[0].beatsWalk(ctx, s); err != nil || !keysFirst {
+				return c.condition, err
+			}
 		}
 	}
 	for _, l := range c.lookups {
@@ -204,6 +206,15 @@ func (c *paymentCondition) plan(ctx context.Context, s *Store, sort string) (con
 		}
 	}
 	return c.condition, nil
+}
+
+// beatsWalk reports whether a few keys would be faster than the lookup's walk, which is so until the upkeep has named all rows.
+func (l lookup) beatsWalk(ctx context.Context, s *Store) (bool, error) {
+	if !l.precedesWalk {
+		return false, nil
+	}
+	n, err := s.countUpTo(forAllTenants(ctx), unnamedPayments, nil, 1)
+	return n > 0, err
 }
 
 // keys returns the result of a selective lookup as a JSON array. It covers all tenants, because the list decides what is shown.
