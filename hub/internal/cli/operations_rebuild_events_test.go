@@ -4,6 +4,7 @@ import (
 	"database/sql"
 	"encoding/json"
 	"fmt"
+	"os"
 	"strings"
 	"testing"
 
@@ -13,7 +14,11 @@ import (
 // storedEvents returns the events of the feed one by one, because each flush ends a block.
 func storedEvents(t *testing.T, tx *sql.Tx) (all []string) {
 	t.Helper()
-	decoder, _ := zstd.NewReader(nil) // it fails only for invalid options
+	dictionary, err := os.ReadFile("../../../internal/ops/compact.dict")
+	if err != nil {
+		t.Fatal(err)
+	}
+	decoder, _ := zstd.NewReader(nil, zstd.WithDecoderDicts(dictionary)) // it fails only for invalid options
 	defer decoder.Close()
 	blocks, err := tx.QueryContext(t.Context(), "SELECT events FROM event_blocks ORDER BY partition, position")
 	if err != nil {
