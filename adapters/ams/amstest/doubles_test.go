@@ -4,11 +4,11 @@ import (
 	"context"
 	"errors"
 	"flag"
-	"runtime"
 	"slices"
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"go.uber.org/goleak"
@@ -35,8 +35,10 @@ func TestMain(m *testing.M) {
 func TestEveryBrokenDoubleFailsTheRowsThatAreAboutItsFault(t *testing.T) {
 	for _, double := range doubles {
 		t.Run(double.fault, func(t *testing.T) {
+			var failures []amstest.Failure
+			synctest.Test(t, func(*testing.T) { failures = amstest.Probe(double.make, rowsWithoutRandom()) })
 			var failed []string
-			for _, failure := range amstest.Probe(double.make, rowsWithoutRandom()) {
+			for _, failure := range failures {
 				if !slices.Contains(double.may, failure.Rule) {
 					failed = append(failed, failure.Rule)
 				}
@@ -202,13 +204,11 @@ func claim(r ams.Reference, op ams.Operation, account ams.Account, amount money.
 	return ams.Done(ams.Receipt{Reference: r, Operation: op, Account: account, Amount: amount, At: time.Unix(1, 0)})
 }
 
-// raced checks and acts in two steps with room for another between them.
+// raced checks and acts in two steps. The fake clock moves only when every caller has checked, so the race goes the same way each time.
 func (b *broken) raced(ctx context.Context, r ams.HoldRequest) ams.Outcome[ams.Receipt] {
 	first := b.again(r.Reference) == 0
 	balance, ok := b.Ledger.Balance(ctx, r.Account).Value()
-	for range 100 {
-		runtime.Gosched()
-	}
+	time.Sleep(time.Millisecond)
 	outcome := b.Ledger.Hold(ctx, r)
 	if ok && first && code(outcome) == ams.CodeInsufficientFunds && balance.Available.Minor >= r.Amount.Minor {
 		return claim(r.Reference, ams.OperationHold, r.Account, r.Amount)
