@@ -18,6 +18,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/sim/gsmasim"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -95,7 +96,7 @@ func TestTransferAnswers(t *testing.T) {
 }
 
 func TestNothingWasSent(t *testing.T) {
-	closed := httptest.NewServer(nil)
+	closed := testkit.StoppableServer(t, nil)
 	closed.Close()
 	c, err := gsma.New(gsma.Config{BaseURL: closed.URL})
 	if err != nil {

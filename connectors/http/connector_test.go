@@ -19,6 +19,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk/secret"
 	"github.com/payhub/payhub/connectors/sdktest"
 	"github.com/payhub/payhub/engine/gatewaypb"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -38,8 +39,7 @@ type service struct {
 
 func newService(t *testing.T) *service {
 	s := &service{done: map[string]bool{}}
-	s.Server = httptest.NewServer(nethttp.HandlerFunc(s.serve))
-	t.Cleanup(s.Close)
+	s.Server = testkit.StoppableServer(t, nethttp.HandlerFunc(s.serve))
 	return s
 }
 

@@ -19,6 +19,7 @@ import (
 	"github.com/payhub/payhub/connectors/notify"
 	"github.com/payhub/payhub/connectors/sdktest"
 	"github.com/payhub/payhub/engine/gatewaypb"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -83,10 +84,7 @@ type mailServer struct {
 }
 
 func newMailServer(t *testing.T) *mailServer {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	l := testkit.StoppableListener(t)
 	s := &mailServer{Listener: l}
 	var serving sync.WaitGroup
 	serving.Go(func() {

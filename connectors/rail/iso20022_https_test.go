@@ -15,6 +15,7 @@ import (
 	"github.com/payhub/payhub/connectors/rail/iso20022"
 	"github.com/payhub/payhub/connectors/rail/railtest"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // httpsBank returns a rail whose bank has some files, and passes uploads to a handler.
@@ -32,7 +33,8 @@ func httpsBank(t *testing.T, upload http.HandlerFunc, files ...string) (fileRail
 		i, _ := strconv.Atoi(r.PathValue("id"))
 		fmt.Fprint(w, files[i])
 	})
-	server := httptest.NewTLSServer(mux)
+	server := &httptest.Server{Listener: testkit.StoppableListener(t), Config: &http.Server{Handler: mux}}
+	server.StartTLS()
 	t.Cleanup(server.Close)
 	return openBank(t, iso20022.Options{HTTP: server.Client()}, func(s *iso20022.Settings) {
 		s.Portal, s.Statement = false, true

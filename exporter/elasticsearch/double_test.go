@@ -10,6 +10,8 @@ import (
 	"strings"
 	"sync"
 	"testing"
+
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // double is a server in this process that keeps documents and fails when it is told to. It answers as the real one;
@@ -28,9 +30,7 @@ type double struct {
 
 func startDouble(t *testing.T) (*double, *httptest.Server) {
 	d := &double{docs: map[string]string{}, puts: map[string]string{}}
-	s := httptest.NewServer(d)
-	t.Cleanup(s.Close)
-	return d, s
+	return d, testkit.StoppableServer(t, d)
 }
 
 func (d *double) count() int {

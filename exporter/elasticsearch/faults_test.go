@@ -119,7 +119,7 @@ func TestRequestsTooLargeAreHalved(t *testing.T) {
 
 func TestAnAddressThatIsDownIsPassedOver(t *testing.T) {
 	d, s := startDouble(t)
-	down := httptest.NewServer(http.NotFoundHandler())
+	down := testkit.StoppableServer(t, nil)
 	down.Close()
 	sink := open(t, elasticsearch.Settings{URL: down.URL + ", " + s.URL, BulkItems: 1}, t.Output())
 	deliver(t, sink, items(job("1"), job("2")))

@@ -18,6 +18,7 @@ import (
 	railhttp "github.com/payhub/payhub/connectors/rail/http"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 var payout = rail.Operation{
@@ -26,9 +27,7 @@ var payout = rail.Operation{
 }
 
 func serve(t *testing.T, handler http.HandlerFunc) *httptest.Server {
-	server := httptest.NewServer(handler)
-	t.Cleanup(server.Close)
-	return server
+	return testkit.StoppableServer(t, handler)
 }
 
 func open(t *testing.T, o railhttp.Options) *railhttp.Rail {
