@@ -27,10 +27,7 @@ func (f CallerFilter) pageOfChosenID(ctx context.Context, s *Store, p Page) (Lis
 		names = namesOfCustomers(f.Customers)
 	}
 	ofID := walkOfCustomers(names, f.Started)
-	var unnamed indexRange
-	unnamed.where(lacksCustomerNames)
-	unnamed.within("started_at", f.Started)
-	ofID.ranges = append(ofID.ranges, unnamed)
+	ofID.ranges = append(ofID.ranges, unnamedRange(f.Started))
 	// The window grows by pages, because for a larger limit PostgreSQL would sort all payments of the id.
 	const mostSteps = 10
 	candidates := window{Next: p.After}

@@ -80,6 +80,13 @@ func walkOfCustomers(names []string, started Period) walk {
 	return w
 }
 
+// unnamedRange has the rows that [walkOfCustomers] lacks. It is a subquery, or PostgreSQL would seek them among all of a customer's.
+func unnamedRange(started Period) indexRange {
+	r := indexRange{index: "(SELECT instance_key, started_at FROM payments WHERE " + lacksCustomerNames + ")"}
+	r.within("started_at", started)
+	return r
+}
+
 // namesOfCustomers returns the names that the payments of some customers may have. A key's phone numbers have no plus sign.
 func namesOfCustomers(ids []string) (names []string) {
 	for _, id := range ids {

@@ -49,7 +49,7 @@ func (c *paymentCondition) namesParty(id string, started Period) {
 	c.named(id)
 	l := &c.lookups[len(c.lookups)-1]
 	l.walk, l.precedesWalk = walkOfCustomers([]string{id}, started), true
-	l.walk.ranges = append(l.walk.ranges, indexRange{condition: condition{text: []string{lacksCustomerNames}}})
+	l.walk.ranges = append(l.walk.ranges, unnamedRange(started))
 }
 
 func nameLookup(name string) lookup {
