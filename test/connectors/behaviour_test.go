@@ -56,6 +56,7 @@ func checkBehaviour(t *testing.T, dir string, command []string) {
 		testkit.Eventually(t, "an extension", func() bool { return p.gateway.End(key).Extended > 0 })
 	})
 	t.Run("a certificate and an API key", func(t *testing.T) { checkCertificateAndKey(t, dir, command) })
+	t.Run("the certificate of another host", func(t *testing.T) { checkAnotherHostsCertificate(t, dir, command) })
 	t.Run("OAuth needs a token URL", func(t *testing.T) {
 		// No secret is set, so a client that ignored the check could not call its default server either.
 		_, err := startProbe(t, dir, command, []string{"ZEEBE_CLIENT_ID=probe"})

@@ -16,6 +16,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdktest"
 	"github.com/payhub/payhub/internal/platform/certificate"
 	"github.com/payhub/payhub/internal/platform/certificate/certificatetest"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // checkCertificateAndKey has a probe serve a job of a gateway that requires both a client certificate and an API key.
@@ -45,5 +46,33 @@ func checkCertificateAndKey(t *testing.T, dir string, command []string) {
 	}
 	if end, _ := p.play(t, "read", ten, nil, "execute:done"); end.State != "completed" {
 		t.Errorf("the job: %+v", end)
+	}
+}
+
+// checkAnotherHostsCertificate has a probe call 127.0.0.1, where a trusted certificate names only localhost. Node.js assumes that name
+// for a connection that has none.
+func checkAnotherHostsCertificate(t *testing.T, dir string, command []string) {
+	authority := certificatetest.NewAuthority(t, "gateways")
+	files := authority.Issue(t, certificatetest.Options{Name: "localhost", DNS: []string{"localhost"}}).Write(t, t.TempDir(), authority)
+	pair, err := tls.LoadX509KeyPair(files.Cert, files.Key)
+	if err != nil {
+		t.Fatal(err)
+	}
+	listener := tls.NewListener(testkit.StoppableListener(t), &tls.Config{Certificates: []tls.Certificate{pair}, NextProtos: []string{"h2"}})
+	defer listener.Close()
+	received := make(chan int, 1)
+	go func() {
+		if conn, err := listener.Accept(); err == nil {
+			defer conn.Close()
+			n, _ := conn.Read(make([]byte, 1)) // The clients refuse with an alert, or by closing.
+			received <- n
+		}
+	}()
+	environ := []string{"ZEEBE_ADDRESS=" + listener.Addr().String(), "ZEEBE_CA_CERTIFICATE_PATH=" + files.CA}
+	if err := new(probe).start(t, dir, command, environ); err != nil {
+		t.Fatal(err)
+	}
+	if testkit.Receive(t, "the probe's connection", received) > 0 {
+		t.Error("the probe has trusted the certificate")
 	}
 }
