@@ -22,7 +22,7 @@ func main() {
 }
 
 func serve(address string, h http.Handler) {
-	server := &http.Server{Addr: address, Handler: http.MaxBytesHandler(h, 1<<20), ReadTimeout: 10 * time.Second}
+	server := &http.Server{Addr: address, Handler: http.MaxBytesHandler(h, 1<<20), ReadTimeout: 10 * time.Second, IdleTimeout: 2 * time.Minute}
 	log.Fatal(server.ListenAndServe())
 }
 

@@ -36,7 +36,7 @@ func main() {
 	mux.Handle("GET /balance", b.api(b.readBalance))
 	mux.Handle("GET /ledger", b.api(b.readLedger))
 	mux.HandleFunc("GET /pay/{reference}", b.pay)
-	server := &http.Server{Addr: *listen, Handler: mux, ReadTimeout: 10 * time.Second}
+	server := &http.Server{Addr: *listen, Handler: mux, ReadTimeout: 10 * time.Second, IdleTimeout: 2 * time.Minute}
 	log.Fatal(server.ListenAndServe())
 }
 

@@ -46,6 +46,9 @@ const (
 	requestDrain = 2 * time.Second
 	// requestTimeout bounds the reading of a request. The largest, a deployment, has 4 MiB.
 	requestTimeout = 15 * time.Second
+	// idleTimeout outlasts the pools of usual clients: 30 s in Camunda's Java client, 60 s in proxies, and 90 s in Go. A POST fails if
+	// the server closes its connection just as the client reuses that.
+	idleTimeout = 2 * time.Minute
 )
 
 // listeners binds a node's addresses and serves HTTP on them.
@@ -225,7 +228,10 @@ func (l *listeners) serveTLS(name string, handler http.Handler, security *tls.Co
 	if name == listenHTTP || name == listenCallbacks || name == listenScheme {
 		handler = httpguard.Identify(handler)
 	}
-	server := &http.Server{Handler: handler, TLSConfig: security, ReadTimeout: requestTimeout, ErrorLog: slog.NewLogLogger(n.log.Handler(), slog.LevelDebug)}
+	server := &http.Server{
+		Handler: handler, TLSConfig: security, ReadTimeout: requestTimeout, IdleTimeout: idleTimeout,
+		ErrorLog: slog.NewLogLogger(n.log.Handler(), slog.LevelDebug),
+	}
 	server.RegisterOnShutdown(l.drain)
 	listener := l.bound[name]
 	if s.MaxConnections > 0 {

@@ -55,7 +55,7 @@ func peerTransport(n *node, own *certificate.Source, host, ca string) (_ *http.T
 		}
 	}
 	transport := deadpeer.Transport()
-	// A node closes a connection that is idle for requestTimeout. A request that took it just then would fail.
+	// In a rolling upgrade, a node may close a connection that is idle for requestTimeout. A request that took it just then would fail.
 	transport.IdleConnTimeout = requestTimeout / 2
 	if source != nil {
 		transport.TLSClientConfig = source.ClientOf(host)

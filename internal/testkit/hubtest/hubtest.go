@@ -73,7 +73,7 @@ func Run(t *testing.T, name string, f func(t *testing.T)) {
 // InProcess reports whether the running test is in a bubble.
 func InProcess() bool { return network.Replaced() }
 
-// idleTimeout is below the hub's 15 s, as the security guide asks of clients. On a fake clock, a POST can otherwise take a connection
+// idleTimeout is below the hub's, as the security guide asks of clients. On a fake clock, a POST can otherwise take a connection
 // at the very instant at which the hub closes it.
 const idleTimeout = 10 * time.Second
 

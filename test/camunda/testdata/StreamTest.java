@@ -2,15 +2,11 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.camunda.client.CamundaClient;
-import io.camunda.client.api.command.ClientException;
-import io.camunda.client.api.response.ActivatedJob;
-import io.camunda.client.api.worker.JobClient;
 import io.camunda.client.api.worker.JobWorker;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.apache.hc.core5.http.RequestNotExecutedException;
 import org.junit.jupiter.api.Test;
 
 /** Two streaming workers share a backlog of 600 jobs that takes longer than a lease. */
@@ -35,23 +31,11 @@ public class StreamTest {
     return Run.client().numJobWorkerExecutionThreads(4).defaultRequestTimeout(Duration.ofMinutes(1)).build();
   }
 
-  /** The client's pool may close a connection before it sends a request. Failing the job for that would run it again. */
-  private static void complete(JobClient jobs, ActivatedJob job) {
-    try {
-      jobs.newCompleteCommand(job).send().join();
-    } catch (ClientException e) {
-      if (!(e.getCause() instanceof RequestNotExecutedException)) {
-        throw e;
-      }
-      complete(jobs, job);
-    }
-  }
-
   private JobWorker worker(CamundaClient client) {
     return client.newWorker().jobType("send").handler((jobs, job) -> {
       runs.incrementAndGet();
       Thread.sleep(Long.getLong("work", 400));
-      complete(jobs, job);
+      jobs.newCompleteCommand(job).send().join();
       completed.add(job.getKey());
     }).streamEnabled(true).timeout(Long.getLong("lease", 20_000)).open();
   }
