@@ -245,7 +245,6 @@ func TestACorrectionMovesMoneyOnceAndCanBeUndone(t *testing.T) {
 
 func TestMoneyThatNeverCameGoesBackToItsRailOnce(t *testing.T) {
 	withHub(t, "however often that happens", setup{}, func(h *hub) {
-		time.Sleep(time.Hour)
 		id := h.deposit("green-shop", "100")
 		for range 10 {
 			h.approved(id, "correct", `,"to":"position","amount":"1"`)
@@ -255,7 +254,6 @@ func TestMoneyThatNeverCameGoesBackToItsRailOnce(t *testing.T) {
 		}
 	})
 	withHub(t, "and needs no row", setup{}, func(h *hub) {
-		time.Sleep(time.Hour) // A payment at midnight may be on the statement of the day before.
 		never, inPart := h.deposit("green-shop", "100"), h.deposit("green-shop", "50")
 		expectBreaks := func(want int) []ops.Break {
 			h.t.Helper()

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/payhub/payhub/flows/contract/money"
 )
@@ -35,7 +34,6 @@ func (h *hub) exported(query, column string) (cents int64, kinds []string) {
 func TestTheExportOfPaymentsTiesToTheJournal(t *testing.T) {
 	const hooks = ", hooks: {payer: {fees: {decision: tariff}}, payee: {fees: {decision: tariff}}}"
 	withHub(t, "with fees of both bearers, and returns", setup{tenant: hooks}, func(h *hub) {
-		time.Sleep(time.Hour) // A payment at midnight may be on another day's statement.
 		deploy(h, table(h.t, "tariff", "role", `"payer"`, "2", "2"))
 		h.deposit("green-shop", "50")
 		h.reverseDeposit(h.deposit("green-shop", "100"), "BACK-1", "50")

@@ -5,12 +5,10 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 )
 
 func TestADeclaredLayoutIsPreviewedAndSaved(t *testing.T) {
 	withHub(t, "after the file was stored without one", setup{}, func(h *hub) {
-		time.Sleep(time.Hour) // A payment at midnight may be on another day's statement.
 		h.accepted(h.report("700100200301", `"account":"green-shop"`, "50"))
 		h.expectAt("/api/v1/transfers?state=COMMITTED", "700100200301")
 		plain := "Date,Reference,Amount,Currency,Balance\n" + currentDay() + ",700100200301/HQ,50.00,USD,150.00\n"

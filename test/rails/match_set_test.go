@@ -61,7 +61,6 @@ func (h *hub) expectAgreement(statement string) {
 
 func TestRowsAreMatchedToPaymentsThatAddUp(t *testing.T) {
 	withHub(t, "a bank that corrects itself", setup{}, func(h *hub) {
-		time.Sleep(time.Hour) // A payment at midnight may be on another day's statement.
 		h.accepted(h.report("700100200301", `"account":"green-shop"`, "50"))
 		twice, tooMuch := h.paidOut("green-1", "30"), h.paidOut("green-1", "45")
 		var account floatAccount
@@ -81,7 +80,6 @@ func TestRowsAreMatchedToPaymentsThatAddUp(t *testing.T) {
 		h.expectBooks("green-1 925.00, green-shop 50.00")
 	})
 	withHub(t, "a settlement less a fee", setup{}, func(h *hub) {
-		time.Sleep(time.Hour)
 		ids := []string{h.deposit("green-shop", "10"), h.deposit("green-shop", "20"), h.deposit("green-shop", "30")}
 		var account floatAccount
 		account.post("BANK0001", "Settlement", 58_50)
@@ -116,7 +114,6 @@ func TestRowsAreMatchedToPaymentsThatAddUp(t *testing.T) {
 
 func TestAWithdrawalInTheProvidersPortalIsDebitedToItsCustomer(t *testing.T) {
 	withHub(t, "once", setup{}, func(h *hub) {
-		time.Sleep(time.Hour) // A payment at midnight may be on another day's statement.
 		var account floatAccount
 		account.post(h.deposit("green-shop", "50"), "Deposit", 50_00)
 		unlisted := h.paidOut("green-1", "7")
@@ -156,7 +153,6 @@ func TestAWithdrawalInTheProvidersPortalIsDebitedToItsCustomer(t *testing.T) {
 
 func TestARowWithADismissedBreakAndANewOneIsWrittenOffOnce(t *testing.T) {
 	withHub(t, "after its payment has become known", setup{}, func(h *hub) {
-		time.Sleep(time.Hour) // A payment at midnight may be on another day's statement.
 		var account floatAccount
 		account.post("700100200301", "Deposit", 50_00)
 		statement := account.statement()

@@ -49,7 +49,6 @@ func (h *hub) takeOffer(id string) {
 
 func TestTheSpentRestOfMoneyThatNeverCameHasAnOffer(t *testing.T) {
 	withHub(t, "after a correction of a part", setup{}, func(h *hub) {
-		time.Sleep(time.Hour) // A payment at midnight may be on the statement of the day before.
 		never, other := h.deposit("green-shop", "100"), h.deposit("green-1", "5")
 		statement := "id,amount,currency\n" + other + ",5,USD\n"
 		h.spend("green-shop", "30")
@@ -70,7 +69,6 @@ func TestTheSpentRestOfMoneyThatNeverCameHasAnOffer(t *testing.T) {
 
 func TestADebtorGetsNothingThatWasWrittenOff(t *testing.T) {
 	withHub(t, "when the missing row arrives", setup{}, func(h *hub) {
-		time.Sleep(time.Hour) // A payment at midnight may be on the statement of the day before.
 		late := h.deposit("green-shop", "100")
 		h.spend("green-shop", "70")
 		h.approved(late, "correct", `,"to":"position","owed":true`)
@@ -103,7 +101,6 @@ func TestADebtorGetsNothingThatWasWrittenOff(t *testing.T) {
 
 func TestARowIsMatchedToAReturnThatWasBookedLater(t *testing.T) {
 	withHub(t, "by one offer", setup{}, func(h *hub) {
-		time.Sleep(time.Hour) // A payment at midnight may be on the statement of the day before.
 		id := h.paidOut("green-1", "10")
 		var account floatAccount
 		account.post("R-1", "Payout", -10_00)
@@ -119,7 +116,6 @@ func TestARowIsMatchedToAReturnThatWasBookedLater(t *testing.T) {
 func TestAListOfTypedRowsMatchesItsReturns(t *testing.T) {
 	for _, heading := range []string{"Original Reference", "other"} {
 		withHub(t, heading, setup{}, func(h *hub) {
-			time.Sleep(time.Hour) // A payment at midnight may be on the statement of the day before.
 			h.accepted(h.report("RCP1", `"account":"green-shop"`, "100"))
 			h.reverseDeposit(h.paidOut("green-1", "10"), "BACK1", "10")
 			h.reverseDeposit(h.find("RCP1"), "BACK2", "70")
@@ -131,7 +127,6 @@ func TestAListOfTypedRowsMatchesItsReturns(t *testing.T) {
 
 func TestADismissedDifferenceDoesNotHideALaterCorrection(t *testing.T) {
 	withHub(t, "of the same deposit", setup{}, func(h *hub) {
-		time.Sleep(time.Hour) // A payment at midnight may be on the statement of the day before.
 		id := h.deposit("green-shop", "100")
 		statement := "id,amount,currency\n" + id + ",100,USD\n"
 		h.approved(id, "correct", `,"to":"position","amount":"1"`)
@@ -147,7 +142,6 @@ func TestADismissedDifferenceDoesNotHideALaterCorrection(t *testing.T) {
 
 func TestADifferenceIsNotBothSettledAndWrittenOff(t *testing.T) {
 	withHub(t, "in either order", setup{}, func(h *hub) {
-		time.Sleep(time.Hour) // A payment at midnight may be on the statement of the day before.
 		id := h.deposit("green-shop", "100")
 		var account floatAccount
 		account.post(id, "Deposit", 10_00)
@@ -187,7 +181,6 @@ func TestAPayoutReadsAsPaidOnceItsReturnIsTakenBack(t *testing.T) {
 
 func TestTheFeeOfMoneyThatNeverCameHasAnOffer(t *testing.T) {
 	withHub(t, "after a correction", setup{tenant: ", hooks: {payee: {fees: {decision: tariff}}}"}, func(h *hub) {
-		time.Sleep(time.Hour) // A payment at midnight may be on the statement of the day before.
 		deploy(h, table(h.t, "tariff", "role", `"payer"`, "0", "10"))
 		id := h.deposit("green-shop", "100")
 		h.approved(id, "correct", `,"to":"position"`)
@@ -199,7 +192,6 @@ func TestTheFeeOfMoneyThatNeverCameHasAnOffer(t *testing.T) {
 
 func TestAPartialReversalOnAListWithoutDirectionsHasAnOffer(t *testing.T) {
 	withHub(t, "of a deposit", setup{}, func(h *hub) {
-		time.Sleep(time.Hour) // A payment at midnight may be on the statement of the day before.
 		id := h.deposit("green-shop", "41")
 		rows := "id,amount,currency,type,Original Reference\nT2,-7,USD,reversal," + id + "\n" + id + ",41,USD,payment,\n"
 		h.Reconcile("greenbank", rows, "--rail", "acme")
@@ -211,7 +203,6 @@ func TestAPartialReversalOnAListWithoutDirectionsHasAnOffer(t *testing.T) {
 
 func TestACreditedRowThatAnEarlierDayLosesIsABreakAtOnce(t *testing.T) {
 	withHub(t, "before today's statement", setup{}, func(h *hub) {
-		time.Sleep(time.Hour)
 		day := time.Now().UTC().AddDate(0, 0, -3).Format(time.DateOnly)
 		const columns = "Date,Reference,Details,Amount,Balance,Currency\n"
 		h.Reconcile("greenbank", columns+day+",X3000001,Paybill,40,140,USD\n", "--rail", "acme", "--date", day)
@@ -264,14 +255,12 @@ func TestABreakThatALaterPaymentExplainsIsNotWrittenOff(t *testing.T) {
 		expectText(h.t, problem, "may explain it: reconcile the day again")
 	}
 	withHub(t, "a deposit that is reported late", setup{}, func(h *hub) {
-		time.Sleep(time.Hour) // A payment at midnight may be on the statement of the day before.
 		expectOutdated(h, "RCP1", 60_00, func() {
 			h.accepted(h.report("RCP1", `"account":"green-shop"`, "60.00"))
 			h.find("RCP1")
 		})
 	})
 	withHub(t, "the undo of a return", setup{}, func(h *hub) {
-		time.Sleep(time.Hour)
 		id := h.paidOut("green-1", "10")
 		h.reverseDeposit(id, "BACK1", "10")
 		expectOutdated(h, id, -10_00, func() { h.approved(h.firstReturn(id), "correct", `,"to":"source"`) })

@@ -226,7 +226,6 @@ func TestAnApproverIsShownTheRisk(t *testing.T) {
 
 func TestARowIsNotCreditedAfterALikeReportThatFollowedItsReconciliation(t *testing.T) {
 	withHub(t, "between the request and its approval", setup{}, func(h *hub) {
-		time.Sleep(time.Hour) // A payment at midnight may be on another day's statement.
 		row := h.lostPaybill("BANK1", "Paybill")
 		action := h.request(creditShop(row)...)
 		notified := h.accepted(h.report("NOTE1", `"account":"green-shop"`, "7.00"))

@@ -8,7 +8,6 @@ import (
 func TestAReturnOnAnotherPayoutThanItsRowNamesIsABreak(t *testing.T) {
 	// payTwice makes two equal payouts, and returns a statement on which the first has come back.
 	payTwice := func(h *hub) (first, second, statement string) {
-		time.Sleep(time.Hour) // A payment at midnight may be on another day's statement.
 		deposit := h.deposit("green-shop", "50")
 		first, second = h.paidOut("green-1", "10"), h.paidOut("green-shop", "10")
 		var account floatAccount
