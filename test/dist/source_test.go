@@ -19,6 +19,7 @@ func TestTheModuleCanBeInstalledFromGit(t *testing.T) {
 	const module = "github.com/payhub/payhub"
 	repository := filepath.Join(t.TempDir(), "payhub.git")
 	run(t, ".", "git", "init", "--quiet", "--bare", repository)
+	run(t, repository, "git", "config", "core.compression", "0") // Compressing the tree is most of this test's time.
 	for _, args := range [][]string{{"add", "--all"}, {"commit", "--quiet", "--no-gpg-sign", "--message", "Test"}, {"tag", "--no-sign", "v0.1.0"}} {
 		run(t, "../..", "git", append([]string{"--git-dir", repository, "--work-tree", ".", "-c", "user.name=test", "-c", "user.email=test@example.com"}, args...)...)
 	}
