@@ -6,7 +6,7 @@ TOOL := $(GO) tool -modfile=tools.mod
 BIN := bin/payhub
 STAY ?= 1
 # The time of make torture. PARTS names some of its parts; the default is all.
-BUDGET ?= 75m
+BUDGET ?= 2h
 DIST ?= dist
 # The profile for which make dist optimises. That compiles every package again, which PGO=off spares.
 PGO ?= deploy/dist/cpu.pprof
@@ -164,7 +164,7 @@ console: ## generate the API types of the console, and build it (needs Node.js 2
 bench: setup ## benchmarks; each figure with its ratio to a baseline of the same run
 	@.ci/bench
 
-torture: needs-integration build ## chaos, thousands of seeds and payments, fuzzing, latency marks, within BUDGET (75m); draws a new seed
+torture: needs-integration build ## chaos, thousands of seeds and payments, fuzzing, latency marks, within BUDGET (2h); draws a new seed
 	PAYHUB_BIN='$(CURDIR)/$(BIN)' $(GO) run ./test/gate torture '$(BUDGET)' $(PARTS)
 
 clean:

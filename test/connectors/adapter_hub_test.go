@@ -38,7 +38,7 @@ func TestAdaptersOfTheReleasesPayThroughTheHub(t *testing.T) {
 
 // payThroughAHub pays from the account system to the rail in both ways, and the day must reconcile with the rail's one statement.
 func (a adapters) payThroughAHub() {
-	system := a.start("ams", a.startSystem) // The kit has left holds in the other one.
+	system := a.start("ams", a.startSystem) // A new one, because the kit leaves holds.
 	provider := a.freeAddress()
 	a.launch(".", executable.Path(a.T)+" sim rail sample --currency USD --listen "+provider)
 	rail := a.start("rail", a.startRail, "PROVIDER_URL=http://"+provider)

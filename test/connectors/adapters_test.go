@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/payhub/payhub/internal/platform/freeport"
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/test/executable"
 )
 
@@ -24,6 +25,7 @@ type adapters struct {
 }
 
 // In each language, the rail is built as its README says, and the account system against the package of make sdks.
+// The kits start each adapter several times, so CI runs them only on Go's.
 func TestAdapterLibraries(t *testing.T) {
 	tests, err := os.Getwd()
 	if err != nil {
@@ -41,9 +43,12 @@ func TestAdapterLibraries(t *testing.T) {
 			_, a.startSystem = a.scaffold("ams", language)
 			a.must("env", quickJVM, "LIBRARIES=adapter", executable.Root()+"/connectors/package-sdks", "packages", language)
 			checkLibrary(a, build(a))
+			a.payThroughAHub()
+			if !testkit.Torturing() {
+				return
+			}
 			a.testRail()
 			a.testAccountSystem()
-			a.payThroughAHub()
 			if language == "python" {
 				testPythonExamples(a)
 			}

@@ -37,10 +37,10 @@ var (
 
 // longest are started first, in this order, so that no core idles while a long package ends alone.
 var longest = []string{
-	"./test/rails", "./test/connectors", "./test/docs", "./test/keycloak", "./test/payments", "./test/badday", "./test/mojaloop",
+	"./test/rails", "./test/connectors", "./test/histories", "./test/docs", "./test/payments", "./test/badday", "./test/mojaloop",
 	"./engine/core", "./hub/internal/cli", "./exporter/elasticsearch", "./test/access", "./test/kafka", "./engine/internal/sim",
 	"./engine/raftlog", "./exporter/kafka", "./connectors/sdktest", "./test/production", "./test/dist", "./test/oracle",
-	"./hub/internal/execution/executor", "./test/histories", "./test/years",
+	"./hub/internal/execution/executor", "./test/years",
 }
 
 // sharded packages run as several processes of one binary. Their tests cannot be parallel, because hubtest replaces a process-wide

@@ -16,7 +16,10 @@ var (
 	// longForm matches tests that have a latency mark, or that do more in `make torture`.
 	longForm = regexp.MustCompile(`testkit\.(Torture|Torturing|Scale|TooSlow|Within)\(`)
 	// ownPart matches packages whose long forms run in a part of their own.
-	ownPart = anyPackage(`hub/internal/execution/executor`, `test/(actions|badday|crash|docs|histories|kafka|production|rails)`)
+	ownPart = anyPackage(`hub/internal/execution/executor`, `test/(actions|badday|crash|kafka|production|upgrade)`)
+	// slowTrials matches packages whose tests for `make torture` alone all run in the part long, and not as a sample.
+	slowTrials  = anyPackage(`adapters/ams/ledger`, `hub/internal/authoring/scenario`, `test/(docs|histories|keycloak|rails)`)
+	tortureTest = regexp.MustCompile(`(?m)^func (Test\w+)\(t \*testing\.T\) \{\n\ttestkit\.Torture\(t\)`)
 )
 
 // binaryScenarios run against the binary in real time. A whole package cannot: some scenarios sleep for minutes, and one for a day.
@@ -43,7 +46,11 @@ func (s tortureSteps) addPackage(p, source string) {
 		}
 		return
 	}
-	if longForm.MatchString(source) && !ownPart.MatchString(p) {
+	if slowTrials.MatchString(p) {
+		for _, test := range tortureTest.FindAllStringSubmatch(source, -1) {
+			s.add("long", test[1], verboseTest+"-run='^"+test[1]+"$' "+p)
+		}
+	} else if longForm.MatchString(source) && !ownPart.MatchString(p) {
 		s.add("marks", p, verboseTest+"-skip='^TestSDKs$' "+p) // CI runs the SDKs unchanged
 	}
 	if strings.Contains(source, `"pgregory.net/rapid"`) {
@@ -103,14 +110,15 @@ func (s tortureSteps) addSuites() {
 	s.add("badday-nodes", "1,000 tenants", verboseTest+"-run='^TestANodeServesAThousandTenantsInOneGiB$/postgres/1000' ./test/production")
 	s.add("kubernetes", "the guide", verboseTest+"-run='^TestTheGuideForKubernetes$' ./test/production")
 	s.add("long", "the bad day's single events", verboseTest+"-run='^TestCase$' ./test/badday")
-	s.add("long", "submissions in doubt, restored and large",
-		verboseTest+"-run='HoldsAllMembersForOneDecision|SubmitsNothingAgain|LargePayrollIsOneSubmission' ./test/rails")
-	s.add("long", "redundant histories", verboseTest+"-run='^TestRedundantHistories$' ./test/histories")
+	s.add("long", "submissions in doubt and restored", verboseTest+"-run='HoldsAllMembersForOneDecision|SubmitsNothingAgain' ./test/rails")
+	s.add("long", "the responses of each release", verboseTest+"-run='Responses|Routes|Controls' ./test/upgrade")
+	s.add("long", "each Zeebe client", "test/clients/run")
+	s.add("long", "the Mojaloop Testing Toolkit", "test/ttk/run")
+	s.add("long", "the kits on each adapter library", verboseTest+"-run='^TestAdapterLibraries$' ./test/connectors")
+	s.add("long", "a generated client", verboseTest+"-run='^TestAClientGeneratedFromV1RunsAPayroll$' ./test/connectors")
 	s.add("long", "client libraries", verboseTest+"-run='^TestClientLibraries(WithOtherDependencies|AreCheap)$' ./test/connectors")
-	s.add("long", "the commands of the guides", verboseTest+"-run='^TestCommandsOfGuidesRun$' ./test/docs")
 	s.add("long", "shops", verboseTest+"-run='^TestShopsKeepExactBooks$' ./test/connectors")
 	s.add("long", "mock-bank", verboseTest+"-run='^TestMockBankPaysAFile$' ./connectors/rail")
-	s.add("long", "a ledger without its store", verboseTest+"-run='^TestARestartedLedgerWhoseStoreIsLost' ./test/rails")
 	s.add("long", "a month's closes", verboseTest+"-run='^TestAMonthEndsWithEachFloatAtItsProvidersBalance$' ./test/rails")
 	s.add("long", "loops of 100,000", verboseTest+"-run='^TestLargeLoopsComplete$' ./engine/core")
 	// Fuzzing instruments every dependency. On an empty cache, that build alone would outlast the share of the part fuzz.

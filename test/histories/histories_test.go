@@ -58,6 +58,12 @@ func TestKeptHistories(t *testing.T) {
 	playScripts(t, slices.DeleteFunc(findScripts(t, "testdata/*.history"), isSelected))
 }
 
+// TestSlowHistories plays those that take more than about two seconds of a core.
+func TestSlowHistories(t *testing.T) {
+	testkit.Torture(t)
+	playScripts(t, findScripts(t, "testdata/slow/*.history"))
+}
+
 // TestRedundantHistories plays those whose rule a pure test or another history holds. The first line of each names it.
 func TestRedundantHistories(t *testing.T) {
 	testkit.Torture(t)

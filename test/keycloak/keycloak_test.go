@@ -54,7 +54,7 @@ func (s stage) payhub(ctx context.Context, out *output, environ []string, args .
 }
 
 func TestKeycloak(t *testing.T) {
-	testkit.Integration(t)
+	testkit.Torture(t)
 	s := stage{grpc: hubtest.FreeAddress(t), http: hubtest.FreeAddress(t)}
 	s.keycloak = startKeycloak(t, s.http)
 	const oidc = "--gateway.security.oidc."

@@ -113,21 +113,20 @@ func (s *site) restoreLostData(steps procedure) (completeUntil time.Time) {
 }
 
 // A node is killed, a node is frozen and PostgreSQL is stopped, in an order that the seed decides. Places have faults meanwhile.
-// All data folders are lost too: in make torture under traffic, and otherwise after the last payment, because no seed decides what falls
-// into the lost moment. The backup is from before the first payment, and lies in S3 with the archive.
+// All data folders are lost too, under traffic. The backup is from before the first payment, and lies in S3 with the archive.
 func TestABadDayOnThreeNodes(t *testing.T) {
-	testkit.Integration(t)
+	testkit.Torture(t)
 	world, seed := badday.NewWorld(t), testkit.Seed(t)
 	world.KeepOneToken()
 	bucket, steps := startBucket(t), readProcedure(t)
 	s, b := startInWorld(t, world, dev.Binary(t), "--backups '"+bucket+"'")
 	s.backUp()
-	dice, outage := rand.New(rand.NewPCG(seed, 0)), testkit.Scale(8*time.Second, 40*time.Second)
+	dice, outage := rand.New(rand.NewPCG(seed, 0)), 40*time.Second
 	day := world.Begin(b, seed)
 	consumer := day.Consume(badday.Amber)
-	day.Traffic(testkit.Scale(65, 400), testkit.Scale[time.Duration](5, 8)*outage)
+	day.Traffic(400, 8*outage)
 	badday.BriefEvents(day, outage)
-	day.Events(testkit.Scale(0, 4), 2*outage)
+	day.Events(4, 2*outage)
 
 	// A lost node may delay any payment. No place is down, so it may fail none.
 	withoutNode := func(what string, stop, resume func(id int)) {
@@ -153,10 +152,7 @@ func TestABadDayOnThreeNodes(t *testing.T) {
 				b.db.start("primary")
 			})
 		},
-	}
-	restore := func() time.Time { return s.restoreLostData(steps) }
-	if testkit.Torturing() {
-		events = append(events, func() { day.Disaster(s.killAll, restore) })
+		func() { day.Disaster(s.killAll, func() time.Time { return s.restoreLostData(steps) }) },
 	}
 	for _, i := range dice.Perm(len(events)) {
 		time.Sleep(outage / 2)
@@ -166,10 +162,6 @@ func TestABadDayOnThreeNodes(t *testing.T) {
 	timed(t, "the payments end", func() { day.End().Expect(t) })
 	timed(t, "the consumer catches up", consumer.Expect)
 	timed(t, "the drill", func() { s.rehearse(bucket) })
-	if !testkit.Torturing() {
-		s.killAll()
-		restore()
-	}
 	// Cobalt's slow Fineract would take a minute to reconcile.
 	for _, tenant := range []string{badday.Amber, badday.Jade} {
 		s.until("users/operator", "payhub reconcile --tenant "+tenant+" --date "+time.Now().UTC().Format(time.DateOnly), "CLEAN")

@@ -1,5 +1,5 @@
 // Package upgrade tests that data written by each release opens in this build, and that all work in it finishes. It also replays the
-// requests that each release has served, and compares the responses, callbacks and events.
+// requests that the last release has served, and compares the responses, callbacks and events. `make torture` replays those of each.
 //
 // PAYHUB_BIN names the program to test; without it one is built. The data is testdata/formatN.tar.gz, one archive for
 // each released data format. The responses are in testdata/responses, and the ids and hashes of every

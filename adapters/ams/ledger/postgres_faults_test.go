@@ -145,7 +145,7 @@ type race struct {
 }
 
 func TestAFrozenNodeStopsNoPostingOnPostgreSQL(t *testing.T) {
-	testkit.Integration(t)
+	testkit.Torture(t)
 	server := ledgertest.PostgresFor(t)
 	for _, c := range []race{
 		{"another account", nil, credit("a", "alice"), credit("b", "bob"), "", 110},

@@ -36,7 +36,7 @@ import (
 )
 
 func TestEveryExampleEndsOnAWholeHubAsInItsScenario(t *testing.T) {
-	testkit.Integration(t)
+	testkit.Torture(t)
 	for _, path := range append(examples(t), "testdata/granted-hook/agent-commission.test.yaml") {
 		folder, err := flowtest.Read(path)
 		must(t, err)
