@@ -97,7 +97,8 @@ func (s stage) refund(t *testing.T) {
 	packages := t.TempDir()
 	run(t, "../console", nil, "", "cp", "package.json", "package-lock.json", packages)
 	run(t, packages, nil, "", "npm", "ci", "--no-audit", "--no-fund", "--ignore-scripts")
-	chromium := run(t, "", nil, "", "sh", "-c", "command -v chromium || command -v chromium-browser || command -v google-chrome")
+	chromium := run(t, "", nil, "", "sh", "-c",
+		"command -v chromium-headless-shell || command -v chromium || command -v chromium-browser || command -v google-chrome")
 	home, login, done := []string{"HOME=" + t.TempDir()}, &output{}, make(chan string, 1)
 	go func() { done <- s.payhub(t.Context(), login, home, "login") }()
 	device := strings.Fields(testkit.Contains(t, "confirm the code", login.String))[1]
