@@ -18,7 +18,7 @@ var (
 	// ownPart matches packages whose long forms run in a part of their own.
 	ownPart = anyPackage(`hub/internal/execution/executor`, `test/(actions|badday|crash|kafka|production|upgrade)`)
 	// slowTrials matches packages whose tests for `make torture` alone all run in the part long, and not as a sample.
-	slowTrials  = anyPackage(`adapters/ams/ledger`, `hub/internal/authoring/scenario`, `test/(docs|histories|keycloak|rails)`)
+	slowTrials  = anyPackage(`adapters/ams/ledger`, `hub/internal/authoring/scenario`, `test/(docs|histories|keycloak|rails|years)`)
 	tortureTest = regexp.MustCompile(`(?m)^func (Test\w+)\(t \*testing\.T\) \{\n\ttestkit\.Torture\(t\)`)
 )
 

@@ -39,7 +39,7 @@ func (p *scraper) expectAfter(d time.Duration, alerts ...string) {
 
 // A restored hub responds with 503 until its recovery.
 func TestAFailingAPIAlertsOnlyDuringItsOutage(t *testing.T) {
-	testkit.Integration(t)
+	testkit.Torture(t)
 	hubtest.Test(t, func(t *testing.T) {
 		s := newSite(t, "")
 		s.open()
@@ -68,7 +68,7 @@ func TestAFailingAPIAlertsOnlyDuringItsOutage(t *testing.T) {
 }
 
 func TestAFullStoreAlerts(t *testing.T) {
-	testkit.Integration(t)
+	testkit.Torture(t)
 	t.Setenv("AWS_ACCESS_KEY_ID", "id")
 	t.Setenv("AWS_SECRET_ACCESS_KEY", "secret")
 	hubtest.Test(t, func(t *testing.T) {

@@ -32,7 +32,7 @@ func (s *site) expectIfItLasts(alerts ...string) {
 }
 
 func TestANeglectedHubAlerts(t *testing.T) {
-	testkit.Integration(t)
+	testkit.Torture(t)
 	hubtest.Test(t, func(t *testing.T) {
 		s := newSite(t, "")
 		s.start()
@@ -52,7 +52,7 @@ func TestANeglectedHubAlerts(t *testing.T) {
 }
 
 func TestARailThatIsDownOrPausedAlerts(t *testing.T) {
-	testkit.Integration(t)
+	testkit.Torture(t)
 	hubtest.Test(t, func(t *testing.T) {
 		s := newSite(t, "")
 		rails := fmt.Sprintf("rails: [{id: failing, kind: http, url: %q}]", startWatchedServer(t).address)
@@ -77,7 +77,7 @@ func TestARailThatIsDownOrPausedAlerts(t *testing.T) {
 }
 
 func TestALedgerThatWasSetBackAlerts(t *testing.T) {
-	testkit.Integration(t)
+	testkit.Torture(t)
 	hubtest.Test(t, func(t *testing.T) {
 		s := newSite(t, "")
 		s.open()

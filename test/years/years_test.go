@@ -31,7 +31,7 @@ func (s *site) segments() (names []string) {
 }
 
 func TestAnAgedHub(t *testing.T) {
-	testkit.Integration(t)
+	testkit.Torture(t)
 	hubtest.Test(t, func(t *testing.T) {
 		s := newSite(t, "")
 		s.open()
@@ -64,7 +64,7 @@ func TestAnAgedHub(t *testing.T) {
 }
 
 func TestAGrownHub(t *testing.T) {
-	testkit.Integration(t)
+	testkit.Torture(t)
 	hubtest.Test(t, func(t *testing.T) {
 		s := newSite(t, "")
 		s.flags = []string{"--engine.initialContactPoints", "[" + gossipAddress + "]"} // Only a cluster can grow.
@@ -150,7 +150,7 @@ func TestAnUpgradedHub(t *testing.T) {
 }
 
 func TestAHinderedHub(t *testing.T) {
-	testkit.Integration(t)
+	testkit.Torture(t)
 	t.Setenv("AWS_ACCESS_KEY_ID", "id")
 	t.Setenv("AWS_SECRET_ACCESS_KEY", "secret")
 	hubtest.Test(t, func(t *testing.T) {
@@ -189,7 +189,7 @@ func TestAHinderedHub(t *testing.T) {
 
 // Each job that writes to the backup store has work, and is stopped in the middle of it.
 func TestInterruptedJobs(t *testing.T) {
-	testkit.Integration(t)
+	testkit.Torture(t)
 	t.Setenv("AWS_ACCESS_KEY_ID", "id")
 	t.Setenv("AWS_SECRET_ACCESS_KEY", "secret")
 	hubtest.Test(t, func(t *testing.T) {
