@@ -48,7 +48,9 @@ func (h *hub) expectReturns(id, want string) {
 func withHub(t *testing.T, name string, s setup, test func(h *hub)) {
 	hubtest.Run(t, name, func(t *testing.T) {
 		// A payment at midnight may be on another day's statement. The hour passes first, because it would cost a running hub seconds.
-		time.Sleep(time.Hour)
+		if hubtest.InProcess() {
+			time.Sleep(time.Hour)
+		}
 		test(start(t, s))
 	})
 }
