@@ -162,17 +162,30 @@ func makeHandler(jobType string, how untyped, options []HandlerOption) Handler {
 	for _, o := range options {
 		o(&s)
 	}
-	input := schema.Of(how.inputType)
+	input := schemaOf(how.inputType)
 	constrained, secrets := input.Constrained(), holdsSecrets(input)
 	validator := sync.OnceValues(input.Compile) // many handlers never see a job
 	return Handler{
 		jobType: jobType, settings: s, reads: variablesOf(how.inputType), resolves: how.resolve != nil, shares: how.calls != nil,
-		input: input, output: schema.Of(how.outputType),
+		input: input, output: schemaOf(how.outputType),
 		perform: func(ctx context.Context, a attempt) verdict {
 			a.input, a.validator, a.constrained, a.secretFields = input, validator, constrained, secrets
 			return performer{how, a}.perform(ctx)
 		},
 	}
+}
+
+// schemas has the schema of each type that a handler has used. A hub makes the same handlers for every tenant, and again whenever its
+// settings change.
+var schemas sync.Map
+
+// schemaOf returns a schema whose root is the caller's own. What is below the root is shared.
+func schemaOf(t reflect.Type) *schema.Schema {
+	shared, found := schemas.Load(t)
+	if !found {
+		shared, _ = schemas.LoadOrStore(t, schema.Of(t))
+	}
+	return new(*shared.(*schema.Schema))
 }
 
 // must panics over a mistake in the program.
