@@ -1,12 +1,11 @@
 package ops
 
 import (
-	"path/filepath"
 	"testing"
 )
 
 func TestABlockOfAnEarlierReleaseHasEveryTopic(t *testing.T) {
-	s, err := Open(t.Context(), filepath.Join(t.TempDir(), "operations.db"))
+	s, err := Open(t.Context(), newFile(t))
 	if err != nil {
 		t.Fatal(err)
 	}

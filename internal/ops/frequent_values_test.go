@@ -2,7 +2,6 @@ package ops
 
 import (
 	"fmt"
-	"path/filepath"
 	"slices"
 	"testing"
 
@@ -12,7 +11,7 @@ import (
 )
 
 func TestFrequentValues(t *testing.T) {
-	checkFrequentValues(t, openAt(t, filepath.Join(t.TempDir(), "operations.db")))
+	checkFrequentValues(t, openAt(t, newFile(t)))
 }
 
 func TestFrequentValuesOnPostgreSQL(t *testing.T) {

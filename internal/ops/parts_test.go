@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -13,7 +12,7 @@ import (
 	"github.com/payhub/payhub/internal/testkit/ledgertest"
 )
 
-func TestParts(t *testing.T) { checkParts(t, openAt(t, filepath.Join(t.TempDir(), "operations.db"))) }
+func TestParts(t *testing.T) { checkParts(t, openAt(t, newFile(t))) }
 
 func TestPartsOnPostgreSQL(t *testing.T) {
 	testkit.Integration(t)

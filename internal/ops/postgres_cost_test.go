@@ -2,7 +2,6 @@ package ops
 
 import (
 	"fmt"
-	"path/filepath"
 	"testing"
 	"time"
 
@@ -69,8 +68,8 @@ func addPayments(t *testing.T, s *Store, first, n, at int64, payer, third string
 }
 
 func TestCustomersAndRatesOfAnEarlierRelease(t *testing.T) {
-	checkCustomers(t, openAt(t, filepath.Join(t.TempDir(), "customers.db")))
-	checkTenantRates(t, openAt(t, filepath.Join(t.TempDir(), "rates.db")))
+	checkCustomers(t, openAt(t, newFile(t)))
+	checkTenantRates(t, openAt(t, newFile(t)))
 }
 
 func TestCostsOnPostgreSQL(t *testing.T) {
@@ -205,7 +204,7 @@ func checkSharedRetention(t *testing.T, proxy *pgcount.Proxy) {
 
 // The payments of 271 with the tenant blue lie before and between two windows of other tenants' payments.
 func TestAnIDThatIsBusyAtAnotherTenantIsListedInWindows(t *testing.T) {
-	s := openAt(t, filepath.Join(t.TempDir(), "windows.db"))
+	s := openAt(t, newFile(t))
 	addPayments(t, s, 1, 3, 1000, "271", "273")
 	addPayments(t, s, 1000, mostRows+5, 2000, "272", "274")
 	addPayments(t, s, 3000, 2, 3000, "271", "273")

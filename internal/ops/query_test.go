@@ -1,9 +1,9 @@
 package ops
 
 import (
+	"context"
 	"errors"
 	"fmt"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -25,6 +25,15 @@ func (hideB) Field(_, value string) string {
 
 func (h hideB) Variable(name, value string) string { return h.Field(name, value) }
 
+// newFile is opstest.NewFile, which this package cannot import.
+var newFile = testkit.Template("operations.db", func(file string) error {
+	store, err := Open(context.Background(), file)
+	if err != nil {
+		return err
+	}
+	return store.Close()
+})
+
 func storeWith(t *testing.T, address string, fill func(*Changes)) *Store {
 	t.Helper()
 	store, err := Open(t.Context(), address)
@@ -42,7 +51,7 @@ func storeWith(t *testing.T, address string, fill func(*Changes)) *Store {
 }
 
 func TestSearches(t *testing.T) {
-	checkSearches(t, func() string { return filepath.Join(t.TempDir(), "ops.db") })
+	checkSearches(t, func() string { return newFile(t) })
 }
 
 func TestSearchesOnPostgreSQL(t *testing.T) {
@@ -242,7 +251,7 @@ func checkFilters(t *testing.T, address string) {
 
 func TestASearchHoldsABoundedAmountInMemory(t *testing.T) {
 	value := jsonText(strings.Repeat("x", 1<<20))
-	f := NewFinder(storeWith(t, filepath.Join(t.TempDir(), "ops.db"), func(c *Changes) {
+	f := NewFinder(storeWith(t, newFile(t), func(c *Changes) {
 		for key := int64(10); key < 10*(mostHeldBytes>>20+3); key += 10 {
 			c.Instances[key] = &InstanceChange{New: &Instance{ProcessID: "p"}}
 			c.Instances[key].Add(key, Event{Kind: Set, Key: key + 1, ScopeKey: key, Name: "large", Value: value})
@@ -254,7 +263,7 @@ func TestASearchHoldsABoundedAmountInMemory(t *testing.T) {
 }
 
 func TestShorteningKeepsEverySequenceFlow(t *testing.T) {
-	store := storeWith(t, filepath.Join(t.TempDir(), "ops.db"), func(c *Changes) {
+	store := storeWith(t, newFile(t), func(c *Changes) {
 		change, id := &InstanceChange{New: &Instance{ProcessID: "p"}}, strings.Repeat("again", 200)
 		c.Instances[1] = change
 		change.Add(1, Event{Kind: Taken, ElementID: "in"})

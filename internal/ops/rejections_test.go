@@ -1,7 +1,6 @@
 package ops
 
 import (
-	"path/filepath"
 	"slices"
 	"strconv"
 	"testing"
@@ -13,7 +12,7 @@ import (
 )
 
 func TestRejectionsAreBoundedForEachCallerAndExpire(t *testing.T) {
-	checkRejections(t, filepath.Join(t.TempDir(), "operations.db"))
+	checkRejections(t, newFile(t))
 }
 
 func TestRejectionsOnPostgreSQL(t *testing.T) {

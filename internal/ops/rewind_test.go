@@ -1,13 +1,12 @@
 package ops
 
 import (
-	"path/filepath"
 	"slices"
 	"testing"
 )
 
 func TestARewindAccountsForEveryTable(t *testing.T) {
-	s, err := Open(t.Context(), filepath.Join(t.TempDir(), "operations.db"))
+	s, err := Open(t.Context(), newFile(t))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -2,7 +2,6 @@ package ops
 
 import (
 	"context"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -59,7 +58,7 @@ func drawTerm(t *rapid.T) Term {
 
 // What the database finds is what a look at each item finds, whatever the terms are.
 func TestTermsInTheDatabaseAndInMemory(t *testing.T) {
-	store, err := Open(context.Background(), filepath.Join(t.TempDir(), "ops.db"))
+	store, err := Open(context.Background(), newFile(t))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -100,7 +99,7 @@ func TestTermsInTheDatabaseAndInMemory(t *testing.T) {
 
 // What goes into a table is never part of a statement, and what makes no sense is refused.
 func TestTermsThatAreRefused(t *testing.T) {
-	store, err := Open(context.Background(), filepath.Join(t.TempDir(), "ops.db"))
+	store, err := Open(context.Background(), newFile(t))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -2,7 +2,6 @@ package ops
 
 import (
 	"fmt"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -14,7 +13,7 @@ import (
 	"github.com/payhub/payhub/internal/testkit/ledgertest"
 )
 
-func TestWalks(t *testing.T) { checkWalks(t, openAt(t, filepath.Join(t.TempDir(), "operations.db"))) }
+func TestWalks(t *testing.T) { checkWalks(t, openAt(t, newFile(t))) }
 
 func TestWalksOnPostgreSQL(t *testing.T) {
 	testkit.Integration(t)
@@ -25,7 +24,7 @@ func TestWalksOnPostgreSQL(t *testing.T) {
 
 // SQLite chooses by fixed statistics, so a new index without them changes the plans of other lists.
 func TestSQLiteReadsSortedPaymentsInIndexOrder(t *testing.T) {
-	s := openAt(t, filepath.Join(t.TempDir(), "operations.db"))
+	s := openAt(t, newFile(t))
 	for sort, index := range map[string]string{
 		"startedAt": "payments_started", "amount": "payments_amount", "state": "payments_state",
 		"changedAt": "payments_changed_sorted", "currency": "payments_currency_sorted",

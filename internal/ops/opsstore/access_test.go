@@ -3,17 +3,17 @@ package opsstore_test
 import (
 	"database/sql"
 	"fmt"
-	"path/filepath"
 	"testing"
 
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/testkit/opstest"
 )
 
 func TestRulesOfAccess(t *testing.T) {
-	rulesOfAccess(t, "sqlite", func() string { return filepath.Join(t.TempDir(), "ops.db") })
+	rulesOfAccess(t, "sqlite", func() string { return opstest.NewFile(t) })
 }
 
 // creator has characters that JSON and LIKE escape.

@@ -3,13 +3,13 @@ package opsstore_test
 import (
 	"context"
 	"fmt"
-	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/ops"
+	"github.com/payhub/payhub/internal/testkit/opstest"
 	"pgregory.net/rapid"
 )
 
@@ -75,7 +75,7 @@ func TestSumsOfABatch(t *testing.T) {
 	}
 	s.variables(2000, `{"hold":{"outcome":"done"},"credit":{"outcome":"done"},"book":{"outcome":"done"}}`)
 	s.variables(3000, `{"hold":{"outcome":"rejected"}}`)
-	store := open(t, filepath.Join(t.TempDir(), "ops.db"))
+	store := open(t, opstest.NewFile(t))
 	defer store.Close()
 	send(t, store, s.records, func(i int) bool { return i%3 == 0 || i == len(s.records)-1 })
 	found, err := batches(t, store)
@@ -85,7 +85,7 @@ func TestSumsOfABatch(t *testing.T) {
 	s.variables(3000, `{"hold":{"outcome":"done"},"credit":{"outcome":"done"},"book":{"outcome":"done"}}`)
 	s.variables(4000, `{"hold":{"outcome":"done"},"credit":{"outcome":"done"},"book":{"outcome":"done"}}`)
 	s.batchIs(500, record.ElementTerminated)
-	again := open(t, filepath.Join(t.TempDir(), "again.db"))
+	again := open(t, opstest.NewFile(t))
 	defer again.Close()
 	send(t, again, s.records, atEnd(s.records))
 	if found, err = ops.NewBatches(again).List(t.Context(), ops.BatchFilter{State: "CANCELLED"}, ops.Page{}); err == nil || !strings.Contains(err.Error(), "overflows") {

@@ -1,13 +1,13 @@
 package opsstore_test
 
 import (
-	"path/filepath"
 	"testing"
 	"time"
 
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/testkit"
+	"github.com/payhub/payhub/internal/testkit/opstest"
 )
 
 const paidSteps = `{"credit":{"outcome":"done"},"book":{"outcome":"done"}}`
@@ -35,7 +35,7 @@ func TestACalledInstanceIsAPaymentOnlyUnderAnIDOfItsOwn(t *testing.T) {
 	}
 	var first string
 	for _, every := range []int{len(s.records), 1, 2, 3} {
-		store := open(t, filepath.Join(t.TempDir(), "ops.db"))
+		store := open(t, opstest.NewFile(t))
 		defer store.Close()
 		send(t, store, s.records, func(i int) bool { return (i+1)%every == 0 || i == len(s.records)-1 })
 		list, err := store.Transfers(t.Context(), ops.TransferFilter{}, ops.Page{})
@@ -64,7 +64,7 @@ func TestRetentionKeepsAPaymentInDoubt(t *testing.T) {
 			s.end(int64(instance), record.ElementTerminated)
 		}
 	}
-	file := filepath.Join(t.TempDir(), "ops.db")
+	file := opstest.NewFile(t)
 	store := open(t, file)
 	send(t, store, s.records, atEnd(s.records))
 	store.Close()

@@ -20,6 +20,7 @@ import (
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/platform/rejection"
+	"github.com/payhub/payhub/internal/testkit/opstest"
 )
 
 // partsOf returns every type through which a store is used.
@@ -165,7 +166,7 @@ func callWith(method reflect.Value, candidates []any) (printed []string, err err
 // everyMethodAgrees requires that no method fails on either database, and that both give the same results.
 func everyMethodAgrees(t *testing.T, server string) {
 	records, now := story(), time.Now().Truncate(time.Millisecond).UTC()
-	inFile, onServer := callAll(t, filepath.Join(t.TempDir(), "ops.db"), records, now), callAll(t, server, records, now)
+	inFile, onServer := callAll(t, opstest.NewFile(t), records, now), callAll(t, server, records, now)
 	for name, want := range inFile {
 		if diff := cmp.Diff(want, onServer[name]); diff != "" {
 			t.Errorf("%s (-SQLite +PostgreSQL):\n%s", name, diff)

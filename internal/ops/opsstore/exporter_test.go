@@ -16,6 +16,7 @@ import (
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/ops/opsstore"
 	"github.com/payhub/payhub/internal/testkit"
+	"github.com/payhub/payhub/internal/testkit/opstest"
 )
 
 // The one goroutine of the Kafka client's metrics never ends.
@@ -81,7 +82,7 @@ func TestAPaymentIsListedWithItsStateAndSteps(t *testing.T) {
 	s.variables(5, `{"hold":{"outcome":"done"},"credit":{"outcome":"done"},"book":{"outcome":"done"}}`)
 	s.end(5, record.ElementCompleted)
 
-	store := open(t, filepath.Join(t.TempDir(), "ops.db"))
+	store := open(t, opstest.NewFile(t))
 	defer store.Close()
 	send(t, store, s.records, atEnd(s.records))
 	got, err := store.Transfer(context.Background(), "t-1")
@@ -119,7 +120,7 @@ func TestATransferThatASchemeBringsIsAPayment(t *testing.T) {
 	doubt := len(s.records)
 	s.variables(5, `{"credit":{"outcome":"done","reference":"c-1"}}`)
 	s.end(5, record.ElementCompleted)
-	store := open(t, filepath.Join(t.TempDir(), "ops.db"))
+	store := open(t, opstest.NewFile(t))
 	defer store.Close()
 
 	send(t, store, s.records[:doubt], atEnd(s.records[:doubt]))
@@ -168,7 +169,7 @@ func TestAFlowThatEndsTooEarlyLeavesAPaymentInDoubt(t *testing.T) {
 	s.start(5)
 	s.variables(5, `{"transactionId":"t-1","hold":{"outcome":"done"}}`)
 	s.end(5, record.ElementTerminated)
-	store := open(t, filepath.Join(t.TempDir(), "ops.db"))
+	store := open(t, opstest.NewFile(t))
 	defer store.Close()
 	send(t, store, s.records, func(int) bool { return true })
 	got, err := store.Transfer(context.Background(), "t-1")
@@ -187,7 +188,7 @@ func TestAPaymentIsStuckWhereWhatItCalledIs(t *testing.T) {
 	s.event(51, record.IncidentCreated, &record.Incident{ErrorType: "JOB_NO_RETRIES", ProcessInstanceKey: 50, JobKey: -1})
 	stuck := len(s.records)
 	s.event(51, record.IncidentResolved, &record.Incident{ProcessInstanceKey: 50})
-	store := open(t, filepath.Join(t.TempDir(), "ops.db"))
+	store := open(t, opstest.NewFile(t))
 	defer store.Close()
 	for _, until := range []int{stuck, len(s.records)} {
 		send(t, store, s.records[:until], atEnd(s.records[:until]))
@@ -234,7 +235,7 @@ func TestFlushesAndRestartsChangeNothing(t *testing.T) {
 // BenchmarkOneTaskInstances projects instances with one job each, as the load generator makes
 // them, a thousand to a flush. b.N counts instances.
 func BenchmarkOneTaskInstances(b *testing.B) {
-	store := open(b, filepath.Join(b.TempDir(), "ops.db"))
+	store := open(b, opstest.NewFile(b))
 	defer store.Close()
 	ctx := context.Background()
 	e := opsstore.New(store)
@@ -304,7 +305,7 @@ func TestAModelInAnotherEncodingIsStoredAsUTF8(t *testing.T) {
 	s.event(key, record.ProcessCreated, &record.Process{
 		BpmnProcessID: "p", Resource: fmt.Appendf(nil, model, "windows-1252", "Geb\xfchr \x80"),
 	})
-	store := open(t, filepath.Join(t.TempDir(), "ops.db"))
+	store := open(t, opstest.NewFile(t))
 	defer store.Close()
 	send(t, store, s.records, atEnd(s.records))
 	got, err := store.Definition(t.Context(), key)

@@ -3,7 +3,6 @@ package opsstore_test
 import (
 	"context"
 	"fmt"
-	"path/filepath"
 	"slices"
 	"sync"
 	"testing"
@@ -16,6 +15,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/ops/opsstore"
+	"github.com/payhub/payhub/internal/testkit/opstest"
 )
 
 // takenBack is a payment that a scheme brought.
@@ -124,7 +124,7 @@ func tell(t rapid.TB, store *ops.Store, partition int32, records []record.Record
 // An operator sees of a payment what /channel says, also after its end, and that it has changed since; whichever partition is behind the
 // others while a store is filled, it holds the same in the end.
 func TestAPaymentShowsWhatBecameOfItAfterItsEnd(t *testing.T) {
-	store, again := open(t, filepath.Join(t.TempDir(), "ops.db")), open(t, filepath.Join(t.TempDir(), "again.db"))
+	store, again := open(t, opstest.NewFile(t)), open(t, opstest.NewFile(t))
 	defer store.Close()
 	defer again.Close()
 	happens := lately()

@@ -3,7 +3,6 @@ package opsstore_test
 import (
 	"errors"
 	"fmt"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -14,6 +13,7 @@ import (
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/testkit"
+	"github.com/payhub/payhub/internal/testkit/opstest"
 )
 
 // legStream writes the records of the payment t-1, whose instance is 10: 10.00 USD and a fee of 0.50, paid out on a rail.
@@ -88,7 +88,7 @@ func stored(t *testing.T, records []record.Record) (*ops.Store, ops.Transfer) {
 	var store *ops.Store
 	var first string
 	for _, every := range []int{len(records), 1, 3} {
-		next := open(t, filepath.Join(t.TempDir(), "ops.db"))
+		next := open(t, opstest.NewFile(t))
 		t.Cleanup(func() { next.Close() })
 		send(t, next, records, func(i int) bool { return (i+1)%every == 0 || i == len(records)-1 })
 		if got := content(t, next); first == "" {
@@ -178,7 +178,7 @@ func TestRetentionKeepsAPaymentThatIsBeingSettled(t *testing.T) {
 	s := rejectedPayout()
 	s.start(90)
 	s.end(90, record.ElementCompleted)
-	file := filepath.Join(t.TempDir(), "ops.db")
+	file := opstest.NewFile(t)
 	store := open(t, file)
 	send(t, store, s.records, atEnd(s.records))
 	store.Close()

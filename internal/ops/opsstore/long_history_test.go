@@ -2,13 +2,13 @@ package opsstore_test
 
 import (
 	"fmt"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/internal/ops"
+	"github.com/payhub/payhub/internal/testkit/opstest"
 )
 
 // loop writes an instance with a start event and a number of iterations, each with a result of 200 bytes. Every tenth
@@ -35,7 +35,7 @@ func loop(iterations int64) []record.Record {
 }
 
 func TestLongHistories(t *testing.T) {
-	longHistories(t, func() string { return filepath.Join(t.TempDir(), "ops.db") })
+	longHistories(t, func() string { return opstest.NewFile(t) })
 }
 
 // longHistories checks that a loop's steps are counted exactly, listed or not, wherever the records were cut.

@@ -19,6 +19,8 @@ import (
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/ledgertest"
 	"pgregory.net/rapid"
+
+	"github.com/payhub/payhub/internal/testkit/opstest"
 )
 
 // TestPostgreSQL is every test that needs a server: they share one.
@@ -100,7 +102,7 @@ func many(instances int64) []record.Record {
 // wanted is what a file holds of records.
 func wanted(t *testing.T, records []record.Record) string {
 	t.Helper()
-	file := open(t, filepath.Join(t.TempDir(), "ops.db"))
+	file := open(t, opstest.NewFile(t))
 	defer file.Close()
 	send(t, file, records, atEnd(records))
 	return content(t, file)

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -13,6 +12,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/internal/ops"
+
+	"github.com/payhub/payhub/internal/testkit/opstest"
 )
 
 // partitionOne is where keys of partition 1 begin.
@@ -55,7 +56,7 @@ func story() []record.Record {
 }
 
 func TestQuestions(t *testing.T) {
-	store := open(t, filepath.Join(t.TempDir(), "ops.db"))
+	store := open(t, opstest.NewFile(t))
 	defer store.Close()
 	questions(t, store)
 }
@@ -297,7 +298,7 @@ func TestPaymentsAreFoundByTheirError(t *testing.T) {
 		s.start(int64(1000 * (key + 1)))
 		s.variables(int64(1000*(key+1)), fmt.Sprintf(`{"transactionId":"aaaa%d-0000","amount":{"amount":"5.00","currency":"USD"},%s}`, key+1, variables))
 	}
-	store := open(t, filepath.Join(t.TempDir(), "ops.db"))
+	store := open(t, opstest.NewFile(t))
 	defer store.Close()
 	send(t, store, s.records, atEnd(s.records))
 	for _, c := range []struct{ text, listed, found string }{
@@ -335,7 +336,7 @@ func overview(t *testing.T, store *ops.Store) {
 
 // What ended long ago is deleted, and nothing else.
 func TestRetention(t *testing.T) {
-	file := filepath.Join(t.TempDir(), "ops.db")
+	file := opstest.NewFile(t)
 	store := open(t, file)
 	records := many(450) // in 1970; the last 5 have not ended
 	send(t, store, records, atEnd(records))

@@ -5,7 +5,6 @@ import (
 	"database/sql"
 	"errors"
 	"log/slog"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -16,6 +15,7 @@ import (
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/ops/opsstore"
+	"github.com/payhub/payhub/internal/testkit/opstest"
 )
 
 func check(t *testing.T, errs ...error) {
@@ -63,7 +63,7 @@ func deliver(t *testing.T, e *opsstore.Exporter, records []record.Record) export
 }
 
 func newStore(t *testing.T) (*ops.Store, string) {
-	file := filepath.Join(t.TempDir(), "ops.db")
+	file := opstest.NewFile(t)
 	store := open(t, file)
 	t.Cleanup(func() { store.Close() })
 	return store, file

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"path/filepath"
 	"strings"
 	"testing"
 
@@ -15,6 +14,7 @@ import (
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/ops/opsstore"
+	"github.com/payhub/payhub/internal/testkit/opstest"
 )
 
 // backUpAfter exports records, and then the checkpoint of a backup. It returns where the backup ends. The partition is 0, because the
@@ -38,7 +38,7 @@ func backUpAfter(t rapid.TB, store *ops.Store, records []record.Record, backup i
 }
 
 func TestARewoundStoreIsAsItWasAtTheBackup(t *testing.T) {
-	rewinds(t, 12, func(rapid.TB) string { return filepath.Join(t.TempDir(), "ops.db") })
+	rewinds(t, 12, func(rapid.TB) string { return opstest.NewFile(t) })
 }
 
 func rewinds(t *testing.T, checks int, address func(rapid.TB) string) {

@@ -2,17 +2,17 @@ package opsstore_test
 
 import (
 	"errors"
-	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/payhub/payhub/engine/export"
 	"github.com/payhub/payhub/internal/ops/opsstore"
+	"github.com/payhub/payhub/internal/testkit/opstest"
 )
 
 // While Kafka fills the store, the engine's exporter acknowledges records when they are there, and not before; it says why they do not come.
 func TestRecordsAreAcknowledgedWhenTheyHaveComeThroughKafka(t *testing.T) {
-	store := open(t, filepath.Join(t.TempDir(), "ops.db"))
+	store := open(t, opstest.NewFile(t))
 	defer store.Close()
 	records, asked, away := many(20), 0, errors.New("no broker answers")
 	e := opsstore.NewArrivals(store, func() error {

@@ -19,6 +19,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/payhub/payhub/internal/testkit"
+	"github.com/payhub/payhub/internal/testkit/opstest"
 )
 
 // broker starts a Kafka in this process with a topic of three partitions for each name.
@@ -164,7 +165,7 @@ func TestTheStoreGoesOnWithoutRecordsThatKafkaHasLost(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	store := open(t, filepath.Join(t.TempDir(), "ops.db"))
+	store := open(t, opstest.NewFile(t))
 	defer store.Close()
 	defer reading(store, address, "t", 300*time.Millisecond)()
 	last := records[len(records)-1]

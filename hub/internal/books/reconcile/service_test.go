@@ -23,6 +23,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/ops"
+	"github.com/payhub/payhub/internal/testkit/opstest"
 )
 
 // cluster is an engine with one partition that exports into a real store.
@@ -39,7 +40,7 @@ type cluster struct {
 }
 
 func newCluster(t testing.TB) *cluster {
-	return clusterAt(t, filepath.Join(t.TempDir(), "operations.db"))
+	return clusterAt(t, opstest.NewFile(t))
 }
 
 func clusterAt(t testing.TB, address string) *cluster {

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"path/filepath"
 	"slices"
 	"testing"
 	"time"
@@ -17,6 +16,7 @@ import (
 	"github.com/payhub/payhub/internal/payment/public"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/ledgertest"
+	"github.com/payhub/payhub/internal/testkit/opstest"
 )
 
 func must(t *testing.T, err error) {
@@ -36,7 +36,7 @@ type store struct {
 	payer      string // replaces the account
 }
 
-func sqlite(t *testing.T) string { return filepath.Join(t.TempDir(), "operations.db") }
+func sqlite(t *testing.T) string { return opstest.NewFile(t) }
 
 func open(t *testing.T, address string) *store {
 	s, err := ops.Open(t.Context(), address)

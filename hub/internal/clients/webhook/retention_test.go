@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -16,6 +15,7 @@ import (
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/ledgertest"
+	"github.com/payhub/payhub/internal/testkit/opstest"
 )
 
 // journals is an engine that has only registers. It copies their entries to a store, as the exporter does.
@@ -64,7 +64,7 @@ func must(t *testing.T, err error) {
 }
 
 func TestRetentionCoversPausedDeliveriesAndOldAddresses(t *testing.T) {
-	checkRetention(t, filepath.Join(t.TempDir(), "operations.db"))
+	checkRetention(t, opstest.NewFile(t))
 }
 
 func TestRetentionCoversPausedDeliveriesAndOldAddressesOnPostgreSQL(t *testing.T) {

@@ -6,7 +6,6 @@ import (
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
-	"path/filepath"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -18,6 +17,7 @@ import (
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment/public"
+	"github.com/payhub/payhub/internal/testkit/opstest"
 )
 
 // keyedWebhook is the sender of a webhook that a key has created. A test sets what the key reaches.
@@ -31,7 +31,7 @@ type keyedWebhook struct {
 }
 
 func newKeyedWebhook(t *testing.T, reach auth.Reach) *keyedWebhook {
-	store, err := ops.Open(t.Context(), filepath.Join(t.TempDir(), "operations.db"))
+	store, err := ops.Open(t.Context(), opstest.NewFile(t))
 	must(t, err)
 	t.Cleanup(func() { _ = store.Close() })
 	k := &keyedWebhook{t: t, reach: reach}

@@ -6,7 +6,6 @@ import (
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -19,6 +18,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/operators/action"
 	"github.com/payhub/payhub/hub/internal/operators/backoffice"
 	"github.com/payhub/payhub/internal/ops"
+	"github.com/payhub/payhub/internal/testkit/opstest"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -54,7 +54,7 @@ func gatedBy(gate backoffice.Gate) option {
 
 func newDesk(t testing.TB, options ...option) *desk {
 	t.Helper()
-	store, err := ops.Open(context.Background(), filepath.Join(t.TempDir(), "ops.db"))
+	store, err := ops.Open(context.Background(), opstest.NewFile(t))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -2,7 +2,6 @@ package enginequery_test
 
 import (
 	"context"
-	"path/filepath"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -11,12 +10,14 @@ import (
 	"github.com/payhub/payhub/internal/ops"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
+
+	"github.com/payhub/payhub/internal/testkit/opstest"
 )
 
 // filled gives the queries of a store with one instance, which waits at a failed job.
 func filled(t *testing.T) *enginequery.Queries {
 	t.Helper()
-	store, err := ops.Open(context.Background(), filepath.Join(t.TempDir(), "ops.db"))
+	store, err := ops.Open(context.Background(), opstest.NewFile(t))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"path/filepath"
 	"slices"
 	"testing"
 	"time"
@@ -19,6 +18,7 @@ import (
 	"github.com/payhub/payhub/internal/payment/lineage"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/ledgertest"
+	"github.com/payhub/payhub/internal/testkit/opstest"
 )
 
 // start is when the first payment of a filled store has started. The others follow at one a second.
@@ -47,7 +47,7 @@ func openStore(t testing.TB, driver, address string) filled {
 }
 
 func openSQLite(t testing.TB) filled {
-	return openStore(t, "sqlite", filepath.Join(t.TempDir(), "operations.db"))
+	return openStore(t, "sqlite", opstest.NewFile(t))
 }
 
 func onStore(t *testing.T, open func(testing.TB) filled) {

@@ -2,16 +2,16 @@ package archive_test
 
 import (
 	"errors"
-	"path/filepath"
 	"testing"
 	"time"
 
 	"github.com/payhub/payhub/hub/internal/records/archive"
 	"github.com/payhub/payhub/internal/ops"
+	"github.com/payhub/payhub/internal/testkit/opstest"
 )
 
 func TestAStoreThatLacksRecordsIsNotCurrent(t *testing.T) {
-	store, err := ops.Open(t.Context(), filepath.Join(t.TempDir(), "ops.db"))
+	store, err := ops.Open(t.Context(), opstest.NewFile(t))
 	if err != nil {
 		t.Fatal(err)
 	}

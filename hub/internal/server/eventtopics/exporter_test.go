@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -21,6 +20,7 @@ import (
 	"github.com/payhub/payhub/internal/ops/opsstore"
 	"github.com/payhub/payhub/internal/payment/public"
 	"github.com/payhub/payhub/internal/platform/mask"
+	"github.com/payhub/payhub/internal/testkit/opstest"
 )
 
 const topic = "events"
@@ -39,7 +39,7 @@ func newScene(t *testing.T) *scene {
 		t.Fatal(err)
 	}
 	t.Cleanup(cluster.Close)
-	store, err := ops.Open(t.Context(), filepath.Join(t.TempDir(), "operations.db"))
+	store, err := ops.Open(t.Context(), opstest.NewFile(t))
 	if err != nil {
 		t.Fatal(err)
 	}
