@@ -146,14 +146,12 @@
 //
 // # Known failures
 //
-// In the first two cases, the suite's operator lacks the right step.
+// In these cases, the suite's operator lacks the right step.
 //
 //   - A rail reverses a deposit whose refund an operator has rejected. The operator repeats that refund in full. payhub refuses,
 //     because the payer has money back already, and the judge expects it to accept.
 //   - A rail books ten times a deposit, and returns it in two parts. The operator dismisses both breaks, so the day's close has two
 //     open items that add up to zero. Settling the difference closes them.
-//   - A flow starts a payout, an operator decides that it is done, and the rail rejects it. Items name the payout, and its return puts
-//     the books right. The judge also expects an item to name the transfer that has started it.
 //
 // # Pairs
 //

@@ -163,10 +163,14 @@ func (s safeguards) openException(ctx context.Context, tenant string, p *payment
 	if err != nil {
 		return err
 	}
+	body := reason
+	if parent := t.ParentID(); parent != "" { // Staff must look at it too, because its flow has relied on this payment.
+		body += "\nThis payment was started by the payment " + parent + "."
+	}
 	key := entry.KeyOf(t)
 	_, err = inbox.New(s.host.Client).Receive(ctx, contract.Inbound{
 		Tenant: tenant, Channel: contract.ChannelOperator, Source: "payment " + t.TransactionID, Name: name, Key: t.TransactionID,
-		ID: journal.TransactionID(t.TransactionID, name, reason), Variables: variables, Raw: contract.RawMessage{Body: reason},
+		ID: journal.TransactionID(t.TransactionID, name, reason), Variables: variables, Raw: contract.RawMessage{Body: body},
 		Aliases: []contract.Alias{{API: key.API, Key: key.Key}}, Facts: contract.Facts{State: "needs an operator"},
 	})
 	return err
