@@ -12,7 +12,7 @@
 //	go test ./test/histories -run Random -histories 20 -with grants=on          # or products=on: worlds that no seed draws
 //	go test ./test/histories -v -run Kept -trace -script "$PWD/my.history"      # one script, with its requests and responses
 //	make torture PARTS=histories                                                # new seeds
-//	TORTURE=1 go test ./test/histories -timeout 0 -run 'Slow|Redundant'         # the kept histories that CI leaves to make torture
+//	TORTURE=1 go test ./test/histories -timeout 0 -run Slow                     # the kept histories that CI leaves to make torture
 //
 // After a change to payment code, play the slow histories, and 200 new seeds with an operator who does not err. The empty value turns the
 // option `operator=errs` off:
@@ -25,8 +25,8 @@
 // # Scripts
 //
 // A history is a script with one step on each line. A failure prints its script, which becomes a test when it is saved in
-// `test/histories/testdata`. If a pure test holds its rule, or it only repeats another history, save it in `testdata/redundant` and
-// name that test in its first line. If it takes more than about two seconds, save it in `testdata/slow`. CI plays neither folder.
+// `test/histories/testdata`. Keep none whose rule a pure test or another history holds. If it takes more than about two seconds,
+// save it in `testdata/slow`, which only the slow tier plays.
 //
 //	hub init                            # the payment settings of payhub init; or: hub defaults
 //	batch b1 rows=wes:100 rail=pending  # Ann pays Wes a wage, and the rail leaves it pending

@@ -64,12 +64,6 @@ func TestSlowHistories(t *testing.T) {
 	playScripts(t, findScripts(t, "testdata/slow/*.history"))
 }
 
-// TestRedundantHistories plays those whose rule a pure test or another history holds. The first line of each names it.
-func TestRedundantHistories(t *testing.T) {
-	testkit.Torture(t)
-	playScripts(t, findScripts(t, "testdata/redundant/*.history"))
-}
-
 func scriptName(file string) string { return strings.TrimSuffix(filepath.Base(file), ".history") }
 
 func findScripts(t *testing.T, pattern string) []string {
