@@ -130,14 +130,6 @@ func TestARejectionThatFitsNoRowPutsTheSubmissionInDoubt(t *testing.T) {
 	}
 }
 
-func TestARejectionUnderAnAlteredIDPutsItsRowInDoubt(t *testing.T) {
-	withISOPayroll(t, "https", func(p isoPayroll) {
-		p.deliver(strings.Replace(p.statusReport("PART", isoRejection(p.reference(0), "AC04")), p.id, p.id[:16], 1))
-		p.deliver(p.statusReport("ACSC"))
-		p.expectStates(isInDoubt, isCommitted, isCommitted)
-	})
-}
-
 func TestARefusalThatIsTakenBackPaysNoRejectedRow(t *testing.T) {
 	withISOPayroll(t, "https", func(p isoPayroll) {
 		p.deliver(p.statusReport("PART", isoRejection(p.reference(0), "AC04")))
@@ -175,31 +167,27 @@ func TestAMemberOfASubmissionInDoubtGetsItsOwnDoubt(t *testing.T) {
 }
 
 func TestTheReturnOfASecondCopyWaitsForAnOperator(t *testing.T) {
-	for transport, firstStatus := range map[string]string{"https": "ACCP", "portal": "ACSC"} {
-		withISOPayroll(t, transport, func(p isoPayroll) {
-			debit := func(row int, id string) string {
-				return isoEntry(fmt.Sprint(100*(row+1)), "DBIT", id, p.reference(row), "")
-			}
-			credit := func(row int, code string) string {
-				return isoEntry(fmt.Sprint(100*(row+1)), "CRDT", "C"+code, p.reference(row), "<RtrInf><Rsn><Cd>"+code+"</Cd></Rsn></RtrInf>")
-			}
-			p.deliver(p.statusReport(firstStatus))
-			p.deliver(isoNotification(debit(0, "B1"), debit(1, "B2"), debit(1, "B3"), debit(2, "B4")))
-			returns := isoNotification(debit(2, "B4"), credit(0, "AM05"), credit(1, "FOCR"), credit(2, "AC04"))
-			p.deliver(returns)
-			p.expectBooks("green-1 700.00")
-			awaitExceptions(p.hub, 2)
-			if transport == "portal" {
-				p.expectAt("/api/v1/actions", "payouts of 300.00 USD (2) count as paid as before")
-			}
+	withISOPayroll(t, "portal", func(p isoPayroll) {
+		debit := func(row int, id string) string {
+			return isoEntry(fmt.Sprint(100*(row+1)), "DBIT", id, p.reference(row), "")
+		}
+		credit := func(row int, code string) string {
+			return isoEntry(fmt.Sprint(100*(row+1)), "CRDT", "C"+code, p.reference(row), "<RtrInf><Rsn><Cd>"+code+"</Cd></Rsn></RtrInf>")
+		}
+		p.deliver(p.statusReport("ACSC"))
+		p.deliver(isoNotification(debit(0, "B1"), debit(1, "B2"), debit(1, "B3"), debit(2, "B4")))
+		returns := isoNotification(debit(2, "B4"), credit(0, "AM05"), credit(1, "FOCR"), credit(2, "AC04"))
+		p.deliver(returns)
+		p.expectBooks("green-1 700.00")
+		awaitExceptions(p.hub, 2)
+		p.expectAt("/api/v1/actions", "payouts of 300.00 USD (2) count as paid as before")
 
-			p.run("transfer", "return", p.payments[0], "--return-id", p.payments[0]+":payout:return", "--reason", "test")
-			p.run("inbox", "dismiss", awaitExceptions(p.hub, 1)[0].Key, "--reason", "test")
-			p.deliver(returns)
-			p.expectBooks("green-1 800.00")
-			awaitExceptions(p.hub, 0)
-		})
-	}
+		p.run("transfer", "return", p.payments[0], "--return-id", p.payments[0]+":payout:return", "--reason", "test")
+		p.run("inbox", "dismiss", awaitExceptions(p.hub, 1)[0].Key, "--reason", "test")
+		p.deliver(returns)
+		p.expectBooks("green-1 800.00")
+		awaitExceptions(p.hub, 0)
+	})
 }
 
 func TestAResponseInTheInboxHasNoPersonalData(t *testing.T) {

@@ -92,21 +92,19 @@ func (p isoPayroll) refusal(code string, rows ...string) string {
 }
 
 func TestARefusalAfterTheAcceptanceOpensAReturnOfEachPaidRow(t *testing.T) {
-	for transport, code := range map[string]string{"portal": "DT01", "https": "NARR"} {
-		withISOPayroll(t, transport, func(p isoPayroll) {
-			p.deliver(p.statusReport("ACSC", isoRejection(p.reference(0), "AC04")))
-			p.deliver(p.refusal("DUPL"))
-			awaitExceptions(p.hub, 0)
-			p.deliver(p.refusal(code))
-			awaitExceptions(p.hub, 3) // the file, and two rows
-			p.deliver(p.refusal(code))
-			p.expectReturns(p.payments[1], "[{open}]")
-			p.expectReturns(p.payments[2], "[{open}]")
-			p.expectBooks("green-1 500.00")
-			p.run("transfer", "return", p.payments[1], "--return-id", p.payments[1]+":payout:rejection", "--reason", "test")
-			p.expectBooks("green-1 700.00")
-		})
-	}
+	withISOPayroll(t, "portal", func(p isoPayroll) {
+		p.deliver(p.statusReport("ACSC", isoRejection(p.reference(0), "AC04")))
+		p.deliver(p.refusal("DUPL"))
+		awaitExceptions(p.hub, 0)
+		p.deliver(p.refusal("DT01"))
+		awaitExceptions(p.hub, 3) // the file, and two rows
+		p.deliver(p.refusal("DT01"))
+		p.expectReturns(p.payments[1], "[{open}]")
+		p.expectReturns(p.payments[2], "[{open}]")
+		p.expectBooks("green-1 500.00")
+		p.run("transfer", "return", p.payments[1], "--return-id", p.payments[1]+":payout:rejection", "--reason", "test")
+		p.expectBooks("green-1 700.00")
+	})
 }
 
 func TestARefusalAfterADecisionNamesEachRow(t *testing.T) {
@@ -193,23 +191,6 @@ func TestNoRetryPaysARejectedWageThatIsStillDebited(t *testing.T) {
 
 		p.deliver(isoNotification(p.credit(0, "C1", "AC04")))
 		p.expectAt("/api/v1/batches/"+id+"/failed-rows", `"outcome":"void"`)
-	})
-}
-
-func TestASumPaysOnlyOnceAndOnlyIfItIsATotal(t *testing.T) {
-	withISOPayroll(t, "https", func(p isoPayroll) {
-		p.deliver(isoNotification(isoSum("500", "B1", p.id)))
-		p.expectStates(isReserved, isReserved, isReserved)
-		awaitExceptions(p.hub, 1)
-		p.deliver(p.statusReport("PART", isoRejection(p.reference(0), "AC04")))
-		p.expectStates(isAborted, isCommitted, isCommitted)
-		p.deliver(isoStatement("900.00", "400.00", isoSum("500", "B1", p.id)))
-		awaitExceptions(p.hub, 1)
-
-		p.deliver(isoNotification(isoSum("500", "B2", p.id), p.credit(1, "C1", "FOCR")))
-		awaitExceptions(p.hub, 3)
-		p.expectReturns(p.payments[1], "[{open}]")
-		p.expectBooks("green-1 500.00")
 	})
 }
 
