@@ -5,13 +5,9 @@ GO ?= go
 TOOL := $(GO) tool -modfile=tools.mod
 BIN := bin/payhub
 STAY ?= 1
-# The time of make torture. PARTS names some of its parts; the default is all.
-BUDGET ?= 2h
 DIST ?= dist
 # The profile for which make dist optimises. That compiles every package again, which PGO=off spares.
 PGO ?= deploy/dist/cpu.pprof
-# Property tests draw from this seed, so that a run can be repeated; make torture draws a new one.
-SEED ?= 1
 VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null)
 LDFLAGS := -w -X github.com/payhub/payhub/hub/internal/cli.linkedVersion=$(VERSION)
 export CGO_ENABLED := 1
@@ -38,9 +34,17 @@ export npm_config_prefer_offline := true
 export npm_config_fetch_timeout := 45000
 export npm_config_fetch_retries := 5
 export npm_config_fetch_retry_maxtimeout := 10000
-GATE = SEED=$(SEED) RAPID_SEED=$(SEED) PAYHUB_BIN='$(CURDIR)/$(BIN)' .ci/progress 'make $@' $(GO) run ./test/gate $@
 
-.PHONY: console help run demo build dist test test-race test-storage test-integration check format lint vet mod tidy generated compat vulncheck shellcheck modeler-check console-check generate bench torture setup setup-test clean
+# The packages that have tests with the tag integration. The longest start first, so that no core idles at the end.
+INTEGRATION = ./test/connectors ./test/rails ./test/histories ./test/payments \
+	$(sort $(patsubst %/,./%,$(dir $(shell git grep --untracked -lE '^//go:build \(?integration' -- '*_test.go'))))
+# Their Raft runs on real timers, and would lose its leaders beside other tests.
+CLUSTERS := ./engine/node ./test/cluster
+# What runs on many goroutines, and does not need the hub to be compiled again for the race detector. The slow tier has the rest.
+CONCURRENT := ./engine/backup ./engine/cluster/... ./engine/export ./engine/gateway ./engine/internal/storage ./engine/partition \
+	./engine/raftlog ./connectors/sdk ./internal/platform/gather
+
+.PHONY: console help run demo build dist test test-race test-storage test-integration check format lint mod tidy generated compat vulncheck shellcheck modeler-check console-check generate bench slow torture setup setup-test clean
 
 help: ## list the targets
 	@sed -n 's/^\([a-z-]*\):.*## /\1\t/p' $(MAKEFILE_LIST) | expand -t 14
@@ -76,28 +80,29 @@ setup-test: ## install what is missing for all tiers of tests
 needs-%: setup
 	@.ci/setup $*
 
-test: needs-test build ## unit, scenario and property tests; whole hubs in process on a fake clock
-	@$(GATE)
+test: needs-test build ## the tests without a build tag: each rule beside its code, and some whole hubs on a fake clock
+	@GOGC=400 .ci/test $@ -short -p=3 ./...
 
-test-race: needs-test build ## the concurrent packages and a selection of whole-hub scenarios under the race detector
-	@$(GATE)
+test-integration: needs-integration build ## the tests with the tag integration: rails, histories, PostgreSQL, crashes, stored data, libraries
+	@.ci/test $@ -tags=integration -p=4 $(filter-out $(CLUSTERS),$(INTEGRATION))
+	CHECK=browser test/console/run
+
+test-race: needs-test build ## the concurrent parts of the engine, and clusters, under the race detector
+	@GOGC=400 .ci/test $@ -race -short -p=3 $(CONCURRENT)
+	@.ci/test clusters -race -tags=integration -p=1 $(CLUSTERS)
+
+slow: needs-all build ## all other tests, in parts of at most 40 minutes (PARTS='rails chaos': only those)
+	@.ci/slow $(PARTS)
+
+torture: needs-integration build ## tests with new seeds, and fuzzing (PARTS=histories: only those)
+	@.ci/torture $(PARTS)
 
 test-storage: ## the tests of the RocksDB store alone, to try another version with ROCKSDB_PREFIX
 	$(GO) test -short -count=1 ./engine/internal/storage
 
-test-integration: needs-integration build ## real processes and servers: cluster, crash, upgrade, Kafka, PostgreSQL, clients, browser
-	@$(GATE)
-	$(GO) -C deploy/dist test -vet=off .
-
 check: needs-check ## every static check
 	@GOGC=400 GOMEMLIMIT=4GiB .ci/progress 'make $@' $(MAKE) --jobs=2 --output-sync --no-print-directory \
-		format vet lint mod tidy generated compat shellcheck modeler-check console-check
-
-# Two go commands share no work in flight, so the checks that run side by side would each compile the same packages.
-.PHONY: compiled
-vet lint tidy compat: compiled
-compiled:
-	@$(GO) list -export -test ./... >/dev/null
+		lint format mod tidy generated shellcheck modeler-check console-check
 
 format:
 	@files=$$($(TOOL) gofumpt -l $$(.ci/go-files)); \
@@ -107,16 +112,10 @@ format:
 fmt: ## format every Go file
 	$(TOOL) gofumpt -w $$(.ci/go-files)
 
-# vet opens the source of a cgo package at the path where the cache first saw it, which may be a checkout that is gone. The define
-# gives such a package a cache entry for this checkout.
-vet:
-	$(GO) vet $$($(GO) list -f '{{if not .CgoFiles}}{{.ImportPath}}{{end}}' ./...)
-	CGO_CPPFLAGS="-DCHECKOUT=$$(pwd | cksum | cut -d' ' -f1)" $(GO) vet $$($(GO) list -f '{{if .CgoFiles}}{{.ImportPath}}{{end}}' ./...)
-	$(GO) -C deploy/dist vet .
-
-lint:
-	$(TOOL) staticcheck ./...
-	staticcheck=$$($(TOOL) -n staticcheck) && cd deploy/dist && "$$staticcheck" .
+lint: ## the checks of go vet and staticcheck, on all Go code and the tests of every tier
+	$(GO) build -modfile=tools.mod -o .cache/bin/lint .ci/lint.go
+	.cache/bin/lint -tags=slow,tidy ./...
+	cd deploy/dist && ../../.cache/bin/lint .
 
 # -e: a module that only tests of our dependencies' tests need can be had at some times and places and not at
 # others; what it adds to go.sum is no mistake of ours. What we need ourselves is checked by vet.
@@ -128,7 +127,7 @@ mod:
 	fi
 
 tidy: ## the house rules: imports, purity, sizes, docs
-	$(GO) test -vet=off -count=1 ./test/tidy
+	$(GO) test -vet=off -count=1 -tags=tidy ./test/tidy
 
 generated: ## generated code is current
 	@out=$$(mktemp -d) && trap 'rm -rf "$$out"' EXIT && OUT=$$out engine/gatewaypb/generate.sh && OUT=$$out connectors/adapter/generate/run && \
@@ -163,9 +162,6 @@ console: ## generate the API types of the console, and build it (needs Node.js 2
 
 bench: setup ## benchmarks; each figure with its ratio to a baseline of the same run
 	@.ci/bench
-
-torture: needs-integration build ## chaos, thousands of seeds and payments, fuzzing, latency marks, within BUDGET (2h); draws a new seed
-	PAYHUB_BIN='$(CURDIR)/$(BIN)' $(GO) run ./test/gate torture '$(BUDGET)' $(PARTS)
 
 clean:
 	rm -rf bin dist .cache

@@ -1,3 +1,5 @@
+//go:build slow
+
 package rail_test
 
 import (
@@ -39,7 +41,6 @@ func startMockBank(t *testing.T) (url string, control func(method, path, body st
 }
 
 func TestMockBankPaysAFile(t *testing.T) {
-	testkit.Torture(t)
 	url, control := startMockBank(t)
 	for _, version := range []string{"pain.001.001.03", "pain.001.001.09"} {
 		testkit.Succeeds(t, "the bank is reset", func() error { return control(http.MethodPost, "/reset", "") })

@@ -1,3 +1,5 @@
+//go:build slow
+
 package rail_test
 
 import (
@@ -11,7 +13,6 @@ import (
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/connectors/rail/iso20022"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/internal/testkit"
 )
 
 // installFromPyPI returns the folder with the programs of a new virtual environment.
@@ -48,7 +49,6 @@ func longSubmission(party contract.Party, bankCode string) rail.Submission {
 }
 
 func TestPain001PassesItsSchema(t *testing.T) {
-	testkit.Integration(t)
 	python := filepath.Join(installFromPyPI(t, "sepaxml==2.7.0", "xmlschema==4.3.2"), "python")
 	byIBAN := longSubmission(contract.Party{Type: "IBAN", ID: payeeIBAN}, "MOCKNL2A")
 	cases := map[string]struct {

@@ -1,5 +1,5 @@
 # Alert rules for payhub. The metrics are in docs/reference/metrics.md.
-# The runbook docs/guides/operate/alerts.md is generated from the annotation "action": go test ./test/tidy -run TestHouse -update
+# The runbook docs/guides/operate/alerts.md is generated from the annotation "action": go test -tags tidy ./test/tidy -run TestHouse -update
 # Check after a change: promtool check rules payhub.rules.yml && promtool test rules payhub.rules.test.yml
 groups:
   - name: payhub-payments

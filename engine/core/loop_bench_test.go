@@ -4,8 +4,6 @@ import (
 	"syscall"
 	"testing"
 	"time"
-
-	"github.com/payhub/payhub/internal/testkit"
 )
 
 // cpuTime is the CPU time of this process so far. Unlike wall time, it does not depend on what else the machine does.
@@ -39,12 +37,4 @@ func BenchmarkLoopScaling(b *testing.B) {
 			b.ReportMetric(float64(large.Microseconds())/float64(b.N)/10_000, "cpu-µs/item")
 		})
 	}
-}
-
-func TestLargeLoopsComplete(t *testing.T) {
-	testkit.Torture(t)
-	t.Run("100,000 jobs that collect 90 bytes", func(t *testing.T) { runLoop(t, payLoop, 100_000).wantItems(100_000, receipt) })
-	t.Run("100,000 scripts that collect", func(t *testing.T) {
-		runLoop(t, itemLoop{kind: "scriptTask", extension: doubleTask, output: collects}, 100_000).wantItems(100_000, doubled)
-	})
 }

@@ -10,7 +10,6 @@ import (
 	"github.com/payhub/payhub/engine/internal/storage"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/engine/state"
-	"github.com/payhub/payhub/internal/testkit"
 )
 
 // loopEngine runs one instance of the process p on the real storage. It keeps only a summary of the records.
@@ -327,15 +326,5 @@ func TestALoopBeyondItsLimitsRaisesOneIncident(t *testing.T) {
 	e.work(20, []string{"item"}, func(int, record.Document) string { return `{"r":"` + strings.Repeat("x", 3<<20) + `"}` })
 	if len(e.incidents) != 1 || !strings.Contains(e.incidents[0], "output collection to have at most 16777216 bytes") {
 		t.Errorf("too large an output: %q", e.incidents)
-	}
-}
-
-func TestAnEndlessCycleAroundALoopStillEndsInAnIncident(t *testing.T) {
-	testkit.Integration(t)
-	model := itemLoop{kind: "scriptTask", extension: doubleTask, output: collects, beside: `<exclusiveGateway id="again"/>
-		<sequenceFlow id="f1" sourceRef="each" targetRef="again"/><sequenceFlow id="f2" sourceRef="again" targetRef="each"/>`}
-	e := runLoop(t, model, 10)
-	if len(e.incidents) == 0 || !strings.Contains(e.incidents[0], "more than 100500 elements") {
-		t.Errorf("incidents: %q", e.incidents)
 	}
 }

@@ -1,3 +1,5 @@
+//go:build slow
+
 package core_test
 
 import (
@@ -13,7 +15,6 @@ import (
 // TestScenariosOnThreePartitions runs the scenarios that were recorded on one partition of Zeebe on three of ours, over a
 // perfect network and over one with every fault: every instance comes to the same.
 func TestScenariosOnThreePartitions(t *testing.T) {
-	testkit.Integration(t)
 	for _, folder := range []string{"scenarios", "random"} {
 		t.Run(folder, func(t *testing.T) {
 			paths, err := filepath.Glob(filepath.Join(testdata, folder, "*.scn"))
@@ -22,7 +23,7 @@ func TestScenariosOnThreePartitions(t *testing.T) {
 			}
 			for i, path := range paths {
 				name := strings.TrimSuffix(filepath.Base(path), ".scn")
-				if _, race := races["random/"+name+"/"+name]; folder == "random" && !race && i%16 != 0 && !testkit.Torturing() {
+				if _, race := races["random/"+name+"/"+name]; folder == "random" && !race && i%16 != 0 && !testkit.InSlowTier() {
 					continue // all of them come to the same; a part is enough for every day
 				}
 				t.Run(name, func(t *testing.T) {

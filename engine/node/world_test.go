@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package node
 
 import (
@@ -24,7 +26,6 @@ import (
 
 // TestMain looks for goroutines that are left. A probe of memberlist ends with its own time, seconds after its Shutdown.
 func TestMain(m *testing.M) {
-	testkit.SlowPackage()
 	testkit.Main(m, goleak.IgnoreAnyFunction("github.com/hashicorp/memberlist.(*Memberlist).probeNode"))
 }
 

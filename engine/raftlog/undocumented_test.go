@@ -13,6 +13,6 @@ func TestRaftVersionIsTheReviewedOne(t *testing.T) {
 		t.Fatal(err)
 	}
 	if !strings.Contains(string(module), reviewed) {
-		t.Errorf("go.mod no longer requires %q: check undocumented.go against the new source, run make torture, then update this test", reviewed)
+		t.Errorf("go.mod no longer requires %q: check undocumented.go against the new source, run make slow, then update this test", reviewed)
 	}
 }

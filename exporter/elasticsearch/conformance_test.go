@@ -1,3 +1,5 @@
+//go:build slow
+
 package elasticsearch_test
 
 import (
@@ -17,7 +19,6 @@ import (
 	"github.com/payhub/payhub/exporter/audit"
 	"github.com/payhub/payhub/exporter/audit/verify"
 	"github.com/payhub/payhub/exporter/elasticsearch"
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/exportertest"
 	"github.com/payhub/payhub/test/opensearch"
 )
@@ -44,7 +45,6 @@ func (w *way) fault(name string, status int32) exportertest.Fault {
 }
 
 func TestConformance(t *testing.T) {
-	testkit.Integration(t)
 	s := server{t, opensearch.Shared(t).URL}
 	target, err := url.Parse(s.url)
 	if err != nil {
@@ -94,7 +94,6 @@ func readBack(t *testing.T, settings elasticsearch.Settings) (items []audit.Item
 
 // TestManyRecordsAreReadBackInPages, some numbers of which are missing.
 func TestManyRecordsAreReadBackInPages(t *testing.T) {
-	testkit.Integration(t)
 	settings := elasticsearch.Settings{URL: opensearch.Shared(t).URL, Prefix: prefix(t), Templates: new(bool), BulkItems: 5000}
 	sink := open(t, settings, t.Output())
 	list := items(slices.Repeat([]record.Value{job("pay")}, 5000)...)

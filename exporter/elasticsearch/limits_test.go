@@ -1,3 +1,5 @@
+//go:build slow
+
 package elasticsearch_test
 
 import (
@@ -19,7 +21,6 @@ import (
 )
 
 func TestTheShardLimitOfARealServerFailsTheDeliveryAndDivertsNothing(t *testing.T) {
-	testkit.Integration(t)
 	s := server{t, opensearch.Shared(t).URL}
 	p := prefix(t)
 	sink := open(t, elasticsearch.Settings{URL: s.url, Prefix: p, Shards: 1}, t.Output())
@@ -40,7 +41,6 @@ func TestTheShardLimitOfARealServerFailsTheDeliveryAndDivertsNothing(t *testing.
 }
 
 func TestARecordLargerThanARequestIsShortenedAndStillVerifies(t *testing.T) {
-	testkit.Integration(t)
 	s := server{t, opensearch.Shared(t).URL}
 	settings := elasticsearch.Settings{URL: s.url, Prefix: prefix(t), Shards: 1}
 	sinks, err := settings.Sinks("8.7.0")
@@ -81,7 +81,6 @@ func TestARecordLargerThanARequestIsShortenedAndStillVerifies(t *testing.T) {
 }
 
 func TestPaymentEventsOfARunningHubAreSearchableAndVerify(t *testing.T) {
-	testkit.Integration(t)
 	s := server{t, opensearch.Shared(t).URL}
 	p, data := prefix(t), t.TempDir()
 	exporters := fmt.Sprintf("[{kind: elasticsearch, url: %q, prefix: %s, shards: 1, payments: true, filter: {include: [journal]}}]", s.url, p)

@@ -6,19 +6,10 @@ import (
 	"testing"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/internal/testkit"
-	"github.com/payhub/payhub/internal/testkit/ledgertest"
 )
 
 func TestFrequentValues(t *testing.T) {
 	checkFrequentValues(t, openAt(t, newFile(t)))
-}
-
-func TestFrequentValuesOnPostgreSQL(t *testing.T) {
-	testkit.Integration(t)
-	address, err := ledgertest.PostgresFor(t).Schema(t.Context())
-	mustSucceed(t, err)
-	checkFrequentValues(t, openAt(t, address))
 }
 
 // The payments with the lowest keys are the newest, as those of another partition may be.

@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package ops
 
 import (
@@ -9,7 +11,6 @@ import (
 )
 
 func TestIndexesAreBuiltBesideWrites(t *testing.T) {
-	testkit.Integration(t)
 	address, err := ledgertest.PostgresFor(t).Schema(t.Context())
 	mustSucceed(t, err)
 	s, other := openAt(t, address), openAt(t, address)

@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package ops
 
 import (
@@ -5,13 +7,11 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/ledgertest"
 )
 
 // A key that was used before must not pass for a new one because it shared a query with new ones.
 func TestConcurrentQueriesForNamesGetTheirOwnResultsOnPostgreSQL(t *testing.T) {
-	testkit.Integration(t)
 	address, err := ledgertest.PostgresFor(t).Schema(t.Context())
 	if err != nil {
 		t.Fatal(err)

@@ -1,15 +1,15 @@
+//go:build integration || slow
+
 package ops
 
 import (
 	"testing"
 
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/ledgertest"
 )
 
 // One upsert with both rows would fail, and its partition's exporter could never pass it.
 func TestRowsWhoseKeysAreStoredAlikeAreNotMerged(t *testing.T) {
-	testkit.Integration(t)
 	address, err := ledgertest.PostgresFor(t).Schema(t.Context())
 	if err != nil {
 		t.Fatal(err)

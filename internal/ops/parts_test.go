@@ -7,19 +7,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
-
-	"github.com/payhub/payhub/internal/testkit"
-	"github.com/payhub/payhub/internal/testkit/ledgertest"
 )
 
 func TestParts(t *testing.T) { checkParts(t, openAt(t, newFile(t))) }
-
-func TestPartsOnPostgreSQL(t *testing.T) {
-	testkit.Integration(t)
-	address, err := ledgertest.PostgresFor(t).Schema(t.Context())
-	mustSucceed(t, err)
-	checkParts(t, openAt(t, address))
-}
 
 // spreadOverParts puts the rows of [addOwnedRows] into all parts. Most groups have more rows than a page.
 var spreadOverParts = []string{

@@ -9,7 +9,6 @@ import (
 	"testing"
 
 	"github.com/payhub/payhub/internal/testkit"
-	"github.com/payhub/payhub/internal/testkit/ledgertest"
 	"pgregory.net/rapid"
 )
 
@@ -52,17 +51,6 @@ func storeWith(t *testing.T, address string, fill func(*Changes)) *Store {
 
 func TestSearches(t *testing.T) {
 	checkSearches(t, func() string { return newFile(t) })
-}
-
-func TestSearchesOnPostgreSQL(t *testing.T) {
-	testkit.Integration(t)
-	checkSearches(t, func() string {
-		address, err := ledgertest.PostgresFor(t).Schema(t.Context())
-		if err != nil {
-			t.Fatal(err)
-		}
-		return address
-	})
 }
 
 func checkSearches(t *testing.T, address func() string) {

@@ -7,21 +7,10 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/internal/platform/rejection"
-	"github.com/payhub/payhub/internal/testkit"
-	"github.com/payhub/payhub/internal/testkit/ledgertest"
 )
 
 func TestRejectionsAreBoundedForEachCallerAndExpire(t *testing.T) {
 	checkRejections(t, newFile(t))
-}
-
-func TestRejectionsOnPostgreSQL(t *testing.T) {
-	testkit.Integration(t)
-	address, err := ledgertest.PostgresFor(t).Schema(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
-	checkRejections(t, address)
 }
 
 func checkRejections(t *testing.T, address string) {

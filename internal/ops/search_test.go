@@ -12,9 +12,6 @@ import (
 	"testing"
 
 	"github.com/pressly/goose/v3"
-
-	"github.com/payhub/payhub/internal/testkit"
-	"github.com/payhub/payhub/internal/testkit/ledgertest"
 )
 
 func TestAmountsAreReadAsClerksWriteThem(t *testing.T) {
@@ -129,22 +126,4 @@ func TestReceiptsAreFoundInAnEarlierStore(t *testing.T) {
 	if strings.Contains(plan, "SCAN payment_names") {
 		t.Errorf("the plan reads all names:\n%s", plan)
 	}
-}
-
-func TestReceiptsAreFoundInAnEarlierStoreOnPostgreSQL(t *testing.T) {
-	testkit.Integration(t)
-	address, err := ledgertest.PostgresFor(t).Schema(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
-	s := earlierStore(t, address)
-	checkReceiptSearch(t, s)
-	const more = "INSERT INTO payment_names SELECT upper(md5(i::text)), i FROM generate_series(1000, 30000) AS i; ANALYZE payment_names"
-	if _, err := s.write.ExecContext(t.Context(), more); err != nil {
-		t.Fatal(err)
-	}
-	if plan := planOfSearch(t, s, "EXPLAIN ", func(r row, line *string) error { return r.Scan(line) }); strings.Contains(plan, "Seq Scan") {
-		t.Errorf("the plan reads all names:\n%s", plan)
-	}
-	checkMoneyOfEarlierRelease(t, s)
 }

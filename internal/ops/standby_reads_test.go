@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package ops
 
 import (
@@ -83,7 +85,6 @@ func (r *standbyReader) wantQueue() {
 }
 
 func TestListsReadAStandbyOnlyWhileItIsCurrent(t *testing.T) {
-	testkit.Integration(t)
 	ctx, primary := t.Context(), ledgertest.PostgresFor(t)
 	standby := primary.StandbyFor(t)
 	mustSucceed(t, primary.Exec(ctx, "CREATE SCHEMA lists; CREATE SCHEMA other; CREATE TABLE other.payments ()"))

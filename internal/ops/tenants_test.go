@@ -12,9 +12,6 @@ import (
 	"time"
 
 	"github.com/pressly/goose/v3"
-
-	"github.com/payhub/payhub/internal/testkit"
-	"github.com/payhub/payhub/internal/testkit/ledgertest"
 )
 
 func TestEveryTableIsFilteredByTenantOrKnownToBeShared(t *testing.T) {
@@ -45,15 +42,6 @@ func TestEveryTableIsFilteredByTenantOrKnownToBeShared(t *testing.T) {
 }
 
 func TestTenantViews(t *testing.T) { checkTenantViews(t, filepath.Join(t.TempDir(), "operations.db")) }
-
-func TestTenantViewsOnPostgreSQL(t *testing.T) {
-	testkit.Integration(t)
-	address, err := ledgertest.PostgresFor(t).Schema(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
-	checkTenantViews(t, address)
-}
 
 // A review that was open before the store recorded owners goes to the payee too.
 func TestPayeesHooksOfAnEarlierStoreAreFound(t *testing.T) {

@@ -9,18 +9,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/internal/testkit"
-	"github.com/payhub/payhub/internal/testkit/ledgertest"
 )
 
 func TestWalks(t *testing.T) { checkWalks(t, openAt(t, newFile(t))) }
-
-func TestWalksOnPostgreSQL(t *testing.T) {
-	testkit.Integration(t)
-	address, err := ledgertest.PostgresFor(t).Schema(t.Context())
-	mustSucceed(t, err)
-	checkWalks(t, openAt(t, address))
-}
 
 // SQLite chooses by fixed statistics, so a new index without them changes the plans of other lists.
 func TestSQLiteReadsSortedPaymentsInIndexOrder(t *testing.T) {

@@ -2,53 +2,28 @@ package testkit
 
 import (
 	"flag"
-	"fmt"
 	"os"
+	"runtime/debug"
+	"slices"
 	"strconv"
+	"strings"
+	"sync"
 	"testing"
 	"time"
 )
 
-// OtherTier starts the message of a test that is skipped because a slower tier runs it. The gate counts those apart.
-const OtherTier = "runs in make "
+// InSlowTier reports whether the tests were built with the tag slow. It reads that from the binary: a constant in a tagged file would make
+// Go compile every test again for that tier.
+var InSlowTier = sync.OnceValue(func() bool {
+	build, ok := debug.ReadBuildInfo()
+	return ok && slices.ContainsFunc(build.Settings, func(s debug.BuildSetting) bool {
+		return s.Key == "-tags" && slices.Contains(strings.Split(s.Value, ","), "slow")
+	})
+})
 
-// Torturing reports whether the long forms of tests are wanted, as in `make torture`.
-func Torturing() bool { return os.Getenv("TORTURE") != "" }
-
-// Torture skips a test outside `make torture`. Tests with a latency or CPU mark belong there.
-func Torture(t testing.TB) {
-	t.Helper()
-	if !Torturing() {
-		t.Skip(OtherTier + "torture")
-	}
-}
-
-// slowTestsWanted is false in a plain `go test ./...`, which runs only the quick tests.
-func slowTestsWanted() bool {
-	return os.Getenv("INTEGRATION") != "" || Torturing() || flag.Lookup("test.run").Value.String() != ""
-}
-
-// Integration skips a test that needs a real server or another program, under -short or unless -run or INTEGRATION=1 asks for it.
-// The gate runs such tests in `make test-integration`.
-func Integration(t testing.TB) {
-	t.Helper()
-	if testing.Short() || !slowTestsWanted() {
-		t.Skip(OtherTier + "test-integration")
-	}
-}
-
-// SlowPackage ends a TestMain unless -run or INTEGRATION=1 asks for the package's tests.
-func SlowPackage() {
-	flag.Parse()
-	if !slowTestsWanted() {
-		fmt.Println("skipped: these tests are slow; run them with -run or INTEGRATION=1")
-		os.Exit(0)
-	}
-}
-
-// Scale returns short, or long in `make torture`.
+// Scale returns short, or long in the slow tier.
 func Scale[N any](short, long N) N {
-	if Torturing() {
+	if InSlowTier() {
 		return long
 	}
 	return short
@@ -69,8 +44,8 @@ func Seed(t testing.TB) uint64 {
 	return seed
 }
 
-// TooSlow reports whether a duration misses its latency mark. Marks count only in `make torture`: on a busy machine anything can be slow.
-func TooSlow(took, mark time.Duration) bool { return Torturing() && took > mark }
+// TooSlow reports whether a duration misses its latency mark. Marks count only in the slow tier: on a busy machine anything can be slow.
+func TooSlow(took, mark time.Duration) bool { return InSlowTier() && took > mark }
 
 // Checks makes each property of this test run n cases, in every tier. The test must not be parallel.
 func Checks(t testing.TB, n int) {

@@ -1,4 +1,4 @@
-// Package testkit holds what all of payhub's tests share: waiting for a condition, seeds, and the tiers of the test gate.
+// Package testkit holds what all of payhub's tests share: waiting for a condition, seeds, and the sizes of the slow tier.
 package testkit
 
 import (
@@ -33,7 +33,7 @@ func True(holds func() bool) func() error {
 	}
 }
 
-// Within is Succeeds with a latency mark, which counts only in `make torture`. It returns how long it waited.
+// Within is Succeeds with a latency mark, which counts only in the slow tier. It returns how long it waited.
 func Within(t T, mark time.Duration, what string, check func() error) time.Duration {
 	t.Helper()
 	start := time.Now()

@@ -1,3 +1,5 @@
+//go:build slow
+
 package access
 
 import (
@@ -196,7 +198,6 @@ func (s *sharedRows) readAll(h *hub, requests []string) map[string]string {
 
 // The node fills a second store from the same log, so PostgreSQL has its rows as it writes them, which is packed.
 func TestReadsAgreeOnBothDatabasesAndDoNotGrowWithHistory(t *testing.T) {
-	testkit.Integration(t)
 	server, s := ledgertest.PostgresFor(t), newSharedRows(t)
 	h := s.start("sqlite")
 	s.fill(h)

@@ -1,8 +1,9 @@
+//go:build slow
+
 package access
 
 import (
 	"encoding/base64"
-	"encoding/json"
 	"fmt"
 	"maps"
 	"net/http"
@@ -49,21 +50,6 @@ func (f filling) within(before, after string) filling {
 	return func(size int) string { return before + f(size) + after }
 }
 
-// openAPI is a decoded OpenAPI file.
-type openAPI map[string]any
-
-// at returns the object at a path below another, and follows references.
-func (file openAPI) at(object map[string]any, path ...string) map[string]any {
-	if reference, ok := object["$ref"].(string); ok {
-		return file.at(file.at(file, strings.Split(reference, "/")[1:]...), path...)
-	}
-	if len(path) == 0 {
-		return object
-	}
-	member, _ := object[path[0]].(map[string]any)
-	return file.at(member, path[1:]...)
-}
-
 // fillings returns a body for each array and map of a schema, by its path. The body has nothing but that collection.
 func (file openAPI) fillings(schema map[string]any) map[string]filling {
 	all := map[string]filling{}
@@ -83,18 +69,6 @@ func (file openAPI) fillings(schema map[string]any) map[string]filling {
 		}
 	}
 	return all
-}
-
-// eachDocumentedRequest visits the schema of every POST in the hub's OpenAPI files, with requestFor its route.
-func (h *hub) eachDocumentedRequest(visit func(request string, file openAPI, schema map[string]any)) {
-	for _, prefix := range []string{"", "/v1", "/api/v1"} {
-		var file openAPI
-		h.must(json.Unmarshal([]byte(h.want(http.StatusOK, h.as("viewer", "GET "+prefix+"/openapi.json", "")).body), &file))
-		for path := range file.at(file, "paths") {
-			schema := file.at(file, "paths", path, "post", "requestBody", "content", "application/json", "schema")
-			visit(requestFor(prefix+strings.TrimPrefix(path, prefix)), file, schema)
-		}
-	}
 }
 
 const batchHeader = "request_id,payment_mode,payer_identifier_type,payer_identifier," +

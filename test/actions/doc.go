@@ -3,7 +3,7 @@
 //
 // To add a kind or a variant, add a case to the table in cases_test.go, record it, and read the new file in testdata:
 //
-//	go test ./test/actions -run . -cases '^NAME$' -record
+//	go test -tags integration ./test/actions -run . -cases '^NAME$' -record
 //
 // A new kind also needs a line in outcomes_test.go, with its command and a sign of its effect.
 package actions

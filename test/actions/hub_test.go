@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package actions
 
 import (
@@ -21,16 +23,12 @@ import (
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/auth/authtest"
 	"github.com/payhub/payhub/internal/sim/darajasim"
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/internal/testkit/retiredflows"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
-func TestMain(m *testing.M) {
-	testkit.SlowPackage()
-	dev.Main(m)
-}
+func TestMain(m *testing.M) { dev.Main(m) }
 
 // user is a name with its groups. Each role has a group of its own name, and one for each tenant, such as "operator@bluebank".
 type user struct {

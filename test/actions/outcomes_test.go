@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package actions
 
 import "encoding/base64"

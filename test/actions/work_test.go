@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package actions
 
 import (
@@ -15,7 +17,6 @@ import (
 	"github.com/getkin/kin-openapi/openapi3"
 
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 )
 
@@ -233,7 +234,6 @@ func (s *scene) takeOffer(id string, c workCase) {
 }
 
 func TestStaffSeeTheirTenantsDeliveriesMaskedByRole(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Run(t, "of one payment", func(t *testing.T) {
 		startHub(t, []actionCase{{name: "doubt", rail: silentRail}}, "").play("doubt", func(s *scene) {
 			path := "/api/v1/webhooks/greenbank/" + s.webhook(s.token(client)) + "/deliveries"

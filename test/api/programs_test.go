@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 // Package api_test compiles the Go programs of the last release against today's packages. testdata/record stores them.
 package api_test
 
@@ -12,7 +14,6 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/test/executable"
 )
 
@@ -20,7 +21,6 @@ import (
 const module = "example.org/released"
 
 func TestProgramsOfTheLastReleaseCompile(t *testing.T) {
-	testkit.Integration(t)
 	dir := t.TempDir()
 	unpack(t, "testdata/programs.tar.gz", dir)
 	run := func(arguments ...string) []byte {

@@ -1,3 +1,5 @@
+//go:build slow
+
 package badday
 
 import (
@@ -14,25 +16,13 @@ import (
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 )
 
-const (
-	second = time.Second
-	minute = time.Minute
-)
-
-var (
-	toMPESA     = way{payout, Amber, mpesa}
-	toBank      = way{payout, Cobalt, bank}
-	toMojaloop  = way{transfer, Jade, mojaloop}
-	insideAmber = way{transfer, Amber, Amber}
-)
-
 // dayCase is a short day with one event.
 type dayCase struct {
 	name string
 	play func(*Day, *devHub)
 	// leastCommitted is a percentage, for a case whose payments may expire.
 	leastCommitted int64
-	// long marks a case with hundreds of payments, which only make torture plays.
+	// long marks a case with hundreds of payments, which only the slow tier plays.
 	long bool
 }
 
@@ -165,16 +155,15 @@ var cases = []dayCase{
 }
 
 func TestCase(t *testing.T) {
-	testkit.Integration(t)
 	playCases(t, cases)
 }
 
 func playCases(t *testing.T, cases []dayCase) {
 	for _, c := range cases {
+		if c.long && !testkit.InSlowTier() {
+			continue
+		}
 		hubtest.Run(t, c.name, func(t *testing.T) {
-			if c.long {
-				testkit.Torture(t)
-			}
 			d, h := begin(t, 1)
 			c.play(d, h)
 			score := d.End()

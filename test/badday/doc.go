@@ -17,20 +17,18 @@
 // and the others through Payment Hub EE's routes, with a callback. The seed also draws overlapping events from `events.go`, most of
 // which are faults of the simulators (docs/reference/scenarios.md).
 //
-//	go test ./test/badday -v -run TestCase/unavailable              # a short day with one event
-//	SEED=7 BADDAY_PAYMENTS=2000 go test ./test/badday -v -run TestABadDay
-//	go test ./test/production -v -run TestABadDayOnThreeNodes       # real nodes and PostgreSQL
+//	go test -tags slow ./test/badday -v -run TestCase/unavailable         # a short day with one event
+//	SEED=7 BADDAY_PAYMENTS=2000 go test -tags slow ./test/badday -v -run TestABadDay
+//	go test -tags slow ./test/production -v -run TestABadDayOnThreeNodes  # real nodes and PostgreSQL
 //
-// The events with hundreds of payments, such as `noisy-caller`, need `TORTURE=1`.
-//
-// The day on three nodes also loses nodes and PostgreSQL, and each new token of its M-PESA ends the previous one. With `TORTURE=1` it
-// loses all data folders during a payroll, and otherwise after the last payment. It then runs the commands of the restore guide
+// The day on three nodes also loses nodes and PostgreSQL, and each new token of its M-PESA ends the previous one. It
+// loses all data folders during a payroll, and then runs the commands of the restore guide
 // (docs/guides/operate/backup.md) against an archive in S3. Only the moment after the replay's cut is excused: its callers repeat their
 // requests, and its payments may end with `LOST_IN_RESTORE`.
 //
 // A seed fixes the payments and the events. Concurrent calls draw their latencies in the order of their arrival, so two runs can
-// differ. `make torture PARTS='badday badday-nodes'` runs larger days with new seeds, and a rolling upgrade from the last release.
-// `make torture PARTS=badday-large BUDGET=3h` runs a day of 100,000 payments, which can outlast the default budget.
+// differ. `make torture PARTS=badday` runs a larger day with a new seed. With `BADDAY_PAYMENTS=73000`, payrolls, refunds and events
+// bring that day to 100,000 payments, which takes hours.
 //
 // # The score
 //
@@ -66,5 +64,5 @@
 // `Day.Consume` adds a dead webhook receiver, and rebuilds a tenant's balances from a healthy webhook and from the event feed.
 //
 // To add an event, add it to `events` and give it a case in `cases_test.go`. `planted_test.go` shows that each count can rise. Both
-// files run in `make test-integration`.
+// files run in the slow tier.
 package badday

@@ -1,3 +1,5 @@
+//go:build slow
+
 package badday
 
 import (
@@ -10,7 +12,6 @@ import (
 
 	"github.com/payhub/payhub/internal/sim"
 	"github.com/payhub/payhub/internal/sim/simhub"
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 )
 
@@ -110,7 +111,6 @@ func (f foreseeing) Do(as string, r *http.Request) (*http.Response, error) {
 }
 
 func TestACollectionThatWasAcceptedInAKnownOutageIsCounted(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		d, _ := begin(t, 1)
 		d.hub = foreseeing{d.hub}
@@ -123,7 +123,6 @@ func TestACollectionThatWasAcceptedInAKnownOutageIsCounted(t *testing.T) {
 }
 
 func TestAPlantedFaultRaisesItsCount(t *testing.T) {
-	testkit.Integration(t)
 	for _, c := range counts {
 		hubtest.Run(t, string(c), func(t *testing.T) {
 			d, _ := begin(t, 1)
@@ -137,7 +136,6 @@ func TestAPlantedFaultRaisesItsCount(t *testing.T) {
 }
 
 func TestARowThatNothingExplainsIsCountedAtTheClose(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		d, _ := begin(t, 1)
 		d.Traffic(len(ways), second)

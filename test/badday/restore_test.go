@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package badday
 
 import (
@@ -13,7 +15,6 @@ import (
 
 // The backup is half a minute old when the hub is lost, and callers go on throughout.
 func TestARestoreUnderLoad(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		const exporters = "[{kind: file, dir: %q, mask: false, filter: {include: [usual, job_batch, journal, message_memory]}}]"
 		backups, stream := t.TempDir(), t.TempDir()

@@ -1,3 +1,5 @@
+//go:build slow
+
 package badday
 
 import (
@@ -7,8 +9,6 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/payhub/payhub/internal/testkit"
 )
 
 // Staff change the settings while payments run. No trouble is declared, so every payment counts as a bystander.
@@ -47,7 +47,6 @@ var staffCases = []dayCase{
 var writtenSecret = regexp.MustCompile(`(?i)((?:keys?|secrets?|credential|password): \[?)(\w+)`)
 
 func TestStaffCase(t *testing.T) {
-	testkit.Integration(t)
 	for _, match := range writtenSecret.FindAllStringSubmatch(tenants, -1) {
 		t.Setenv("PAYHUB_SECRET_"+match[2], match[2])
 	}

@@ -1,3 +1,5 @@
+//go:build slow
+
 // Package badinput_test gives the payhub binary what it must refuse, and takes away what it needs: requests, models,
 // command lines, settings, ports, disks and files. Each time it must say what is wrong, where and what to do, lose
 // nothing that it acknowledged, and go on or stay down as is right, without a panic.
@@ -9,14 +11,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
-func TestMain(m *testing.M) {
-	testkit.SlowPackage()
-	dev.Main(m)
-}
+func TestMain(m *testing.M) { dev.Main(m) }
 
 // good is a transfer that is taken.
 var good = dev.TransferBody("10.50", "USD")

@@ -1,3 +1,5 @@
+//go:build slow
+
 package chaos
 
 import (
@@ -68,9 +70,6 @@ type arena struct {
 // enter starts a cluster, its bank and the load, and stops everything at the end of the test.
 func enter(t *testing.T, f form) *arena {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("starts and harms real processes: not in the short form")
-	}
 	seed := setting(t, "CHAOS_SEED", testkit.Seed(t))
 	t.Logf("CHAOS_SEED=%d", seed)
 	a := &arena{T: t, ctx: t.Context(), dice: rand.New(rand.NewPCG(seed, 0))}

@@ -1,3 +1,5 @@
+//go:build slow
+
 package chaos
 
 import (
@@ -8,13 +10,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/test/executable"
 )
 
 // TestMain runs the tests and prints what became of every fault.
 func TestMain(m *testing.M) {
-	testkit.SlowPackage()
 	code := m.Run()
 	if text := results.String(); text != "" {
 		fmt.Print(text)
@@ -31,7 +31,7 @@ func long() bool { return os.Getenv("CHAOS_LONG") != "" }
 func onlyLong(t *testing.T) {
 	t.Helper()
 	if !long() {
-		t.Skip("only in the long form: CHAOS_LONG=1, or test/chaos/torture")
+		t.Skip("only in the long form: CHAOS_LONG=1")
 	}
 }
 

@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package cluster
 
 import (
@@ -33,7 +35,7 @@ func TestGossipKeysAreReplacedWithoutRestart(t *testing.T) {
 	g.must(g.StartThese(t.Context(), g.Nodes...))
 	g.whole()
 	g.deploy(0)
-	busy := g.busy(!testkit.Torturing()) // a stall alone can change a leader, and fail a request
+	busy := g.busy(!testkit.InSlowTier()) // a stall alone can change a leader, and fail a request
 	testkit.Succeeds(t, "all processes are reached", func() error { _, err := g.reload(); return err })
 	writeTo(g.Nodes[:1], second)
 	testkit.Contains(t, "would forget key", func() string {
@@ -61,7 +63,7 @@ func TestGossipKeysAreReplacedWithoutRestart(t *testing.T) {
 		if strings.Contains(strings.ToLower(n.Log()), "no installed keys could decrypt") {
 			t.Errorf("process %d could not decrypt gossip:\n%s", n.ID, n.LastWords())
 		}
-		if testkit.Torturing() && strings.Contains(n.Log(), "node is gone") { // a stall of a second looks the same
+		if testkit.InSlowTier() && strings.Contains(n.Log(), "node is gone") { // a stall of a second looks the same
 			t.Errorf("process %d took another one for dead:\n%s", n.ID, n.LastWords())
 		}
 	}

@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package cluster
 
 import (
@@ -18,11 +20,6 @@ import (
 	"github.com/payhub/payhub/test/chaos/fleet"
 	"github.com/payhub/payhub/test/executable"
 )
-
-func TestMain(m *testing.M) {
-	testkit.SlowPackage()
-	m.Run()
-}
 
 // shape says what a cluster looks like. Its zero value is three nodes and three partitions, each on all of them.
 type shape struct {
@@ -47,9 +44,6 @@ type group struct {
 // lay lays a cluster out; nothing runs yet. What runs at the end of the test is ended.
 func lay(t *testing.T, s shape) *group {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("starts real processes: not in the short form")
-	}
 	if s.nodes == 0 {
 		s.nodes = 3
 	}

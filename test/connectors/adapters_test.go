@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package connectors
 
 import (
@@ -25,7 +27,7 @@ type adapters struct {
 }
 
 // In each language, the rail is built as its README says, and the account system against the package of make sdks.
-// The kits start each adapter several times, so CI runs them only on Go's.
+// CI lints them and makes payments. The kits and the probes start each adapter several times, so they run only in the slow tier.
 func TestAdapterLibraries(t *testing.T) {
 	tests, err := os.Getwd()
 	if err != nil {
@@ -42,11 +44,12 @@ func TestAdapterLibraries(t *testing.T) {
 			a.buildRail, a.startRail = a.scaffold("rail", language)
 			_, a.startSystem = a.scaffold("ams", language)
 			a.must("env", quickJVM, "LIBRARIES=adapter", executable.Root()+"/connectors/package-sdks", "packages", language)
-			checkLibrary(a, build(a))
+			startProbe := build(a)
 			a.payThroughAHub()
-			if !testkit.Torturing() {
+			if !testkit.InSlowTier() {
 				return
 			}
+			checkLibrary(a, startProbe)
 			a.testRail()
 			a.testAccountSystem()
 			if language == "python" {
@@ -63,8 +66,10 @@ func testGoAdapters(t *testing.T, tests string) {
 	buildSystem, startSystem := a.scaffold("ams", "go")
 	a.startSystem = startSystem
 	a.shell("(cd rail && go test ./... && " + a.buildRail + ") && cd ams && go test ./... && " + buildSystem)
-	a.testRail()
-	a.testAccountSystem()
+	if testkit.InSlowTier() {
+		a.testRail()
+		a.testAccountSystem()
+	}
 	a.payThroughAHub()
 }
 

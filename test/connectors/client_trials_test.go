@@ -1,3 +1,5 @@
+//go:build slow
+
 package connectors
 
 import (
@@ -8,13 +10,10 @@ import (
 	"strconv"
 	"strings"
 	"testing"
-
-	"github.com/payhub/payhub/internal/testkit"
 )
 
 // These are the lowest versions in pyproject.toml, and the Jackson of Spring Boot 3.5.0. TestClientLibraries has the newest.
 func TestClientLibrariesWithOtherDependencies(t *testing.T) {
-	testkit.Torture(t)
 	testClientLibraries(t, []clientLanguage{
 		{"java", "Shop.java", func(p project) (_, _ []string) { return buildJavaClientWith(p, "2.19.0") }},
 		{"python", "shop.py", func(p project) (_, _ []string) {
@@ -47,7 +46,6 @@ func servePayments(w http.ResponseWriter, r *http.Request) {
 // Each program reads a payment in alternating rounds, with a bare HTTP call that parses the JSON and with the library. It prints
 // its process's CPU time for each after a warm-up, and then its bytes in use at the last of 10,000 and of 100,000 listed payments.
 func TestClientLibrariesAreCheap(t *testing.T) {
-	testkit.Torture(t)
 	const mostCost, mostGrowth = 1.5, 2 << 20
 	server := httptest.NewServer(http.HandlerFunc(servePayments))
 	defer server.Close()

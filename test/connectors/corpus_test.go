@@ -1,3 +1,5 @@
+//go:build slow
+
 package connectors
 
 import (
@@ -5,8 +7,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-
-	"github.com/payhub/payhub/internal/testkit"
 )
 
 // mistake is planted in a scaffold, in place of the text old. The word MISTAKEN in it becomes a test of the environment, so one build has
@@ -98,7 +98,6 @@ var isMistaken = map[string][2]string{
 
 // Each scaffold passes the kit, and fails it with the cause of each mistake.
 func TestTheKitNamesEachPlantedMistake(t *testing.T) {
-	testkit.Torture(t)
 	for language, planted := range mistakes {
 		t.Run(language, func(t *testing.T) {
 			t.Parallel()

@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 // Package connectors tests connectors from outside: what payhub connector makes, the SDKs for Java, Python and TypeScript,
 // and element templates against Camunda's published schema.
 package connectors

@@ -1,32 +1,19 @@
+//go:build slow
+
 package connectors
 
 import (
-	"context"
-	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/connectors/sdktest"
-	"github.com/payhub/payhub/engine/gatewaypb"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/test/executable"
 )
-
-// run runs a program and gives what it printed.
-func run(t *testing.T, dir string, environ []string, program string, arguments ...string) (string, error) {
-	t.Helper()
-	c := exec.CommandContext(t.Context(), program, arguments...)
-	c.Dir = dir
-	c.Env = append(os.Environ(), environ...)
-	out, err := c.CombinedOutput()
-	return string(out), err
-}
 
 // From a name to a served job of a running payhub: what a connector's author does first, and how long it takes.
 func TestANewConnectorServesAJobWithinAMinute(t *testing.T) {
@@ -116,32 +103,4 @@ func answerOf(out string) string {
 		return out[at+1:]
 	}
 	return out
-}
-
-// startDev starts payhub dev on free ports and returns its addresses.
-func startDev(t *testing.T, payhub string) executable.Addresses {
-	t.Helper()
-	return executable.Start(t, executable.Command(payhub, executable.Dev("--data", t.TempDir())...)).Addresses
-}
-
-// runProcess runs one instance to its end and gives its variables.
-func runProcess(t *testing.T, address, process, variables string) string {
-	t.Helper()
-	client, err := sdk.Dial(address)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() {
-		if err := client.Close(); err != nil && !errors.Is(err, context.Canceled) {
-			t.Error(err)
-		}
-	}()
-	a, err := client.Gateway().CreateProcessInstanceWithResult(t.Context(), &gatewaypb.CreateProcessInstanceWithResultRequest{
-		Request:        &gatewaypb.CreateProcessInstanceRequest{BpmnProcessId: process, Version: -1, Variables: variables},
-		RequestTimeout: testkit.Timeout.Milliseconds(),
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	return a.Variables
 }

@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package connectors
 
 import (
@@ -7,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/payhub/payhub/connectors/sdktest"
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/test/executable"
 )
 
@@ -42,7 +45,7 @@ func (p project) add(file string) {
 }
 
 // Each language's project passes the kit unedited. Then a probe is built against the SDK's package, the linters check the SDK, the
-// template and the probe, and the probe shows the behaviour that the kit cannot see.
+// template and the probe. In the slow tier, the probe shows the behaviour that the kit cannot see.
 func TestSDKs(t *testing.T) {
 	payhub := executable.Path(t)
 	tests, err := os.Getwd()
@@ -74,8 +77,10 @@ func TestSDKs(t *testing.T) {
 			}
 			checkTemplate(p)
 			probe := language.probe(p)
-			checkBehaviour(t, p.dir, probe)
-			checkOnAHub(p, probe)
+			if testkit.InSlowTier() {
+				checkBehaviour(t, p.dir, probe)
+				checkOnAHub(p, probe)
+			}
 		})
 	}
 }

@@ -1,3 +1,5 @@
+//go:build slow
+
 package connectors
 
 import (
@@ -49,7 +51,6 @@ var shops = []struct{ name, language, install, run string }{
 
 // Each shop sells, refunds and pays wages while a proxy drops every third response of the hub, which is also killed twice.
 func TestShopsKeepExactBooks(t *testing.T) {
-	testkit.Torture(t)
 	tests, err := os.Getwd()
 	if err != nil {
 		t.Fatal(err)

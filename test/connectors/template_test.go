@@ -1,8 +1,9 @@
+//go:build slow
+
 package connectors
 
 import (
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -54,11 +55,4 @@ func TestElementTemplatesFitCamundasSchema(t *testing.T) {
 	if out, err := checkTemplates(modules, broken); err == nil {
 		t.Errorf("a property of the type Choice was taken: %s", out)
 	}
-}
-
-func checkTemplates(modules string, files ...string) (string, error) {
-	c := exec.Command("node", append([]string{"node/check-template.js"}, files...)...)
-	c.Env = append(os.Environ(), "NODE_PATH="+modules)
-	out, err := c.CombinedOutput()
-	return string(out), err
 }

@@ -1,16 +1,16 @@
+//go:build slow
+
 package connectors
 
 import (
 	"path/filepath"
 	"testing"
 
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/test/executable"
 )
 
 // The generator fails if it has to leave out a route or a schema.
 func TestAClientGeneratedFromV1RunsAPayroll(t *testing.T) {
-	testkit.Torture(t)
 	tools := filepath.Dir(pythonFor(t, "v1client"))
 	tests, err := filepath.Abs(".")
 	if err != nil {

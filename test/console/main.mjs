@@ -1,4 +1,4 @@
-// The console as operators use it, against a real payhub, in a real browser.
+// The console as operators use it, against a real payhub, in a real browser. The tests share one hub, so their order matters.
 import { after } from 'node:test';
 import { acts } from './acts.mjs';
 import { batches } from './batches.mjs';
@@ -30,23 +30,25 @@ after(async () => { await close(); await stop(); });
 screens();
 acts();
 batches();
-trouble();
-hostile();
-tasks();
-totals();
-record();
-models();
-finance();
-statements();
-places();
-payroll();
-suspense();
-clerk();
-work();
-texts();
-facts();
-french();
-login();
-secured();
-docs();
-demo();
+if (process.env.SLOW) {
+  trouble();
+  hostile();
+  tasks();
+  totals();
+  record();
+  models();
+  finance();
+  statements();
+  places();
+  payroll();
+  suspense();
+  clerk();
+  work();
+  texts();
+  facts();
+  french();
+  login();
+  secured();
+  docs();
+  demo();
+}

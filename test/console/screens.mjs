@@ -28,7 +28,7 @@ const pages = {
 const engineers = /^\/(incidents|instances|processes|workers|cluster|decisions)/;
 
 export function screens() {
-  for (const dark of process.env.TORTURE ? [false, true] : [false]) {
+  for (const dark of process.env.SLOW ? [false, true] : [false]) {
     test(`every screen shows what there is and serves everybody, ${dark ? 'dark' : 'light'}`, async () => {
       const s = await open('/', { dark });
       for (const [path, text] of Object.entries(pages)) {
@@ -81,7 +81,7 @@ export function screens() {
       await s.done();
     }
     t.diagnostic(`first paint after ${times.join(', ')} ms`);
-    if (process.env.TORTURE) assert.ok(times.at(-1) < 1000, `first paint after ${times.join(', ')} ms`); // a latency mark
+    if (process.env.SLOW) assert.ok(times.at(-1) < 1000, `first paint after ${times.join(', ')} ms`); // a latency mark
   });
 
   test('what happens is shown without loading again', async () => {

@@ -1,4 +1,4 @@
-//go:build linux && amd64
+//go:build (integration || slow) && linux && amd64
 
 package crash
 
@@ -21,19 +21,13 @@ import (
 	"github.com/payhub/payhub/internal/testkit"
 )
 
-func TestMain(m *testing.M) {
-	testkit.SlowPackage()
-	testkit.Main(m)
-}
+func TestMain(m *testing.M) { testkit.Main(m) }
 
 // defaultKills is the short form: every phase is aimed at once.
 const defaultKills = 12
 
 // TestNothingIsLostOrDoubledByKills is the whole proof; see the package.
 func TestNothingIsLostOrDoubledByKills(t *testing.T) {
-	if testing.Short() {
-		t.Skip("kills a real process many times: not in the short form")
-	}
 	kills, seed := setting(t, "CRASH_KILLS", defaultKills), setting(t, "CRASH_SEED", testkit.Seed(t))
 	t.Logf("CRASH_KILLS=%d CRASH_SEED=%d", kills, seed)
 	r := newRun(t, seed)

@@ -1,4 +1,4 @@
-//go:build linux && amd64
+//go:build (integration || slow) && linux && amd64
 
 package crash
 

@@ -1,3 +1,5 @@
+//go:build slow
+
 package dist_test
 
 import (
@@ -13,7 +15,6 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/test/demo"
 )
 
@@ -54,7 +55,6 @@ func readJSON(t *testing.T, file string, into any) {
 }
 
 func TestEachArtefactMakesAPayment(t *testing.T) {
-	testkit.Integration(t)
 	out := t.TempDir()
 	// The profile would have every package compiled again, so the compiler's own tool only checks that it can be read.
 	run(t, "../..", "go", "tool", "preprofile", "-i", "deploy/dist/cpu.pprof", "-o", os.DevNull)

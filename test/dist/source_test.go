@@ -1,3 +1,5 @@
+//go:build slow
+
 package dist_test
 
 import (
@@ -8,14 +10,12 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/test/demo"
 )
 
 // TestTheModuleCanBeInstalledFromGit does what `go install PACKAGE@VERSION` does, short of compiling it all again: the go command
 // fetches a tag from a git repository, and must find every package and embedded file in what it fetched.
 func TestTheModuleCanBeInstalledFromGit(t *testing.T) {
-	testkit.Integration(t)
 	const module = "github.com/payhub/payhub"
 	repository := filepath.Join(t.TempDir(), "payhub.git")
 	run(t, ".", "git", "init", "--quiet", "--bare", repository)

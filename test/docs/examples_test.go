@@ -1,3 +1,5 @@
+//go:build slow
+
 // Package docs_test runs the commands of the README, the tutorials and the guides, each page against a fresh payhub dev.
 //
 //   - A page's `sh` blocks run in order in one `bash -euo pipefail`, in an empty directory. `payhub` is on the `PATH`, and
@@ -8,7 +10,7 @@
 //     are killed at the end.
 //   - Lists lag behind the log, so wait with `Prefer: wait`, `--watch` or `--wait`, not `sleep`.
 //
-// The guides run in `make torture`. Their blocks have placeholders and need a state, so the guide NAME.md has a script, testdata/NAME.sh.
+// The blocks of the guides have placeholders and need a state, so the guide NAME.md has a script, testdata/NAME.sh.
 // It starts the hub, makes the state, and runs each block with `block 'A PART OF ITS TEXT'`. testdata/lib.sh has its other functions.
 // A guide that starts its own hub and has no placeholders is listed in plainGuides instead.
 package docs_test
@@ -28,7 +30,6 @@ import (
 	"testing"
 
 	"github.com/payhub/payhub/internal/platform/freeport"
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
@@ -67,7 +68,6 @@ func shows(got, want string) bool {
 }
 
 func TestCommandsOfReadmeAndTutorialsRun(t *testing.T) {
-	testkit.Integration(t)
 	pages, err := filepath.Glob(filepath.Join(dev.Root(), "docs", "tutorials", "*.md"))
 	if err != nil || len(pages) == 0 {
 		t.Fatalf("found no tutorials: %v", err)
@@ -175,7 +175,6 @@ func runShell(t *testing.T, bin, script string, moved ports) error {
 }
 
 func TestStepsArePairedWithTheirOutput(t *testing.T) {
-	testkit.Integration(t)
 	page := "<!-- not run: blocks -->\n```sh\npayhub dev\n```\n\n```sh\na\n```\n\n```text\nA\n```\n\n```sh\nb\n```\n\nProse.\n\n```text\nB\n```\n"
 	page += "\n1. A list.\n\n   ```sh\n   c\n     d\n   ```\n\n   <!-- not run: blocks -->\n   ```sh\n   e\n   ```\n"
 	if got, want := steps(page), []step{{"a\n", "A\n"}, {"b\n", ""}, {"c\n  d\n", ""}}; !slices.Equal(got, want) {

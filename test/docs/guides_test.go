@@ -1,3 +1,5 @@
+//go:build slow
+
 package docs_test
 
 import (
@@ -11,7 +13,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
@@ -126,7 +127,6 @@ func TestEveryBlockOfAGuideIsRunOrHasAReason(t *testing.T) {
 }
 
 func TestCommandsOfGuidesRun(t *testing.T) {
-	testkit.Torture(t)
 	for _, g := range guides(t) {
 		t.Run(g.name, g.run)
 	}

@@ -1,3 +1,5 @@
+//go:build slow
+
 package docs_test
 
 import (
@@ -51,7 +53,6 @@ func isBuilding(group int) bool {
 }
 
 func TestASlowBuildIsNoHang(t *testing.T) {
-	testkit.Integration(t)
 	for buildTime, want := range map[time.Duration]bool{0: true, 50 * time.Minute: true, 55 * time.Minute: false} {
 		synctest.Test(t, func(t *testing.T) {
 			page, cancel := context.WithTimeout(t.Context(), time.Hour)
@@ -65,7 +66,6 @@ func TestASlowBuildIsNoHang(t *testing.T) {
 }
 
 func TestACompilerIsSeenInItsProcessGroup(t *testing.T) {
-	testkit.Integration(t)
 	compiler := exec.Command("gcc", "-fsyntax-only", "-xc", "-")
 	compiler.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	source, err := compiler.StdinPipe()

@@ -4,18 +4,17 @@
 // It uses only public APIs, on the fake clock. Two account systems and one rail keep their own books, and the history decides the
 // rail's responses.
 //
-//	go test ./test/histories                                                    # five kept histories, as in make test
-//	INTEGRATION=1 go test ./test/histories                                      # the kept histories, the planted bugs and the fixed seeds
+//	export GOFLAGS="$GOFLAGS -tags=slow"
+//	go test ./test/histories -timeout 0                                         # the kept histories, the planted bugs and a fixed seed
 //	SEED=7 go test ./test/histories -run Random -histories 1                    # one seed, shrunk if it fails
 //	SEED=1000 go test ./test/histories -v -run Random -histories 200 -shrink 0  # a survey: the failures by kind, and the pairs
 //	go test ./test/histories -run Random -histories 20 -with bank=net           # only worlds with that option
 //	go test ./test/histories -run Random -histories 20 -with grants=on          # or products=on: worlds that no seed draws
 //	go test ./test/histories -v -run Kept -trace -script "$PWD/my.history"      # one script, with its requests and responses
 //	make torture PARTS=histories                                                # new seeds
-//	TORTURE=1 go test ./test/histories -timeout 0 -run Slow                     # the kept histories that CI leaves to make torture
 //
-// After a change to payment code, play the slow histories, and 200 new seeds with an operator who does not err. The empty value turns the
-// option `operator=errs` off:
+// After a change to payment code, run `make slow PARTS=histories`, and 200 new seeds with an operator who does not err. The empty value
+// turns the option `operator=errs` off:
 //
 //	SEED=$(date +%s) go test ./test/histories -timeout 0 -run Random -histories 200 -with operator=
 //

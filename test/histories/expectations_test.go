@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package histories
 
 // expectations are the steps that only scripts have. The judge accepts an action that the hub rejects, so a script that is about an

@@ -1,13 +1,10 @@
+//go:build integration || slow
+
 package histories
 
-import (
-	"testing"
-
-	"github.com/payhub/payhub/internal/testkit"
-)
+import "testing"
 
 func TestPlantedBugsTripTheChecksOfGrants(t *testing.T) {
-	testkit.Integration(t)
 	all := (*world).judgeGrants
 	movesWithTakeBack := func(from, to string) func(*world) {
 		return func(w *world) {

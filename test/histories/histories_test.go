@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package histories
 
 import (
@@ -37,31 +39,8 @@ func shrinkTime() time.Duration {
 	return *shrinkFor
 }
 
-// selected are the kept histories of `make test`.
-var selected = []string{
-	"returned-wage", "bank-whole", "reversal-of-a-corrected-deposit-with-charges", "receivable-and-a-restore", "sequels-after-the-retention",
-}
-
-func TestSelectedHistories(t *testing.T) {
-	for _, name := range selected {
-		playScripts(t, findScripts(t, "testdata/"+name+".history"))
-	}
-}
-
 func TestKeptHistories(t *testing.T) {
-	testkit.Integration(t)
-	if *scripts != "" {
-		playScripts(t, findScripts(t, *scripts))
-		return
-	}
-	isSelected := func(file string) bool { return slices.Contains(selected, scriptName(file)) }
-	playScripts(t, slices.DeleteFunc(findScripts(t, "testdata/*.history"), isSelected))
-}
-
-// TestSlowHistories plays those that take more than about two seconds of a core.
-func TestSlowHistories(t *testing.T) {
-	testkit.Torture(t)
-	playScripts(t, findScripts(t, "testdata/slow/*.history"))
+	playScripts(t, findScripts(t, cmp.Or(*scripts, "testdata/*.history")))
 }
 
 func scriptName(file string) string { return strings.TrimSuffix(filepath.Base(file), ".history") }
@@ -94,7 +73,6 @@ func playScripts(t *testing.T, files []string) {
 
 // TestRandomHistories plays all its seeds, and then reports each kind of failure once.
 func TestRandomHistories(t *testing.T) {
-	testkit.Integration(t)
 	firstSeed := int(testkit.Seed(t))
 	seeds, examples, pairs := map[string][]int{}, map[string]result{}, newCoverage()
 	var played, failed, granted, takenBack, instalments int

@@ -1,11 +1,11 @@
+//go:build integration || slow
+
 package histories
 
 import (
 	"net/http"
 	"slices"
 	"testing"
-
-	"github.com/payhub/payhub/internal/testkit"
 )
 
 // judgeBank requires a break for each second debit that the bank has kept, and none for a submission that it has booked once.
@@ -38,7 +38,6 @@ func (w *world) judgeBank() {
 }
 
 func TestPlantedBugsTripTheChecksOfABank(t *testing.T) {
-	testkit.Integration(t)
 	h := parse(`
 		hub defaults bank=net
 		batch b1 rows=wes:26

@@ -1,14 +1,11 @@
+//go:build integration || slow
+
 package histories
 
-import (
-	"testing"
-
-	"github.com/payhub/payhub/internal/testkit"
-)
+import "testing"
 
 // The judge accepts a correction that fails, so this is no kept history.
 func TestACorrectionToAPositionOutlastsAnOutage(t *testing.T) {
-	testkit.Integration(t)
 	var played *world
 	r := replay(t, parse(`
 		hub defaults
@@ -23,7 +20,6 @@ func TestACorrectionToAPositionOutlastsAnOutage(t *testing.T) {
 
 // The judge accepts a write-off here, because the rail has broken its contract.
 func TestARevisionOverturnsTheRejectionInASubmission(t *testing.T) {
-	testkit.Integration(t)
 	var played *world
 	r := replay(t, parse(`
 		hub defaults payouts=submitted

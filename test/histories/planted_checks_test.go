@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package histories
 
 import (
@@ -8,8 +10,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-
-	"github.com/payhub/payhub/internal/testkit"
 )
 
 // fault is a planted bug that is put into a world after its history, and taken out again. So many of them share one hub.
@@ -134,7 +134,6 @@ const (
 )
 
 func TestPlantedBugsTripTheChecksOfTheViews(t *testing.T) {
-	testkit.Integration(t)
 	remainders, all := (*world).compareRemainders, (*world).judgeViews
 	reports := func(w *world) {
 		w.reconcile()
@@ -179,7 +178,6 @@ func TestPlantedBugsTripTheChecksOfTheViews(t *testing.T) {
 }
 
 func TestPlantedBugsTripTheChecksOfMoneyAndRequests(t *testing.T) {
-	testkit.Integration(t)
 	const rejection, acceptance = http.StatusConflict, http.StatusOK
 	authorised, starts := (*world).judgeAuthority, (*world).judgeStarts
 	accepts := responds("POST /v1/", acceptance, `{"id": "other"}`)
@@ -247,7 +245,6 @@ func settled(then func(*world)) func(*world) {
 
 // Each bug goes just beyond what the judge allows in a kept history.
 func TestPlantedBugsExceedTheAllowances(t *testing.T) {
-	testkit.Integration(t)
 	testFaults(t, kept("refund-of-a-cancelled-collection"),
 		fault{"no item has named the payments", settled(func(w *world) { clear(w.read) }), judgesMoney("c1")})
 	testFaults(t, kept("corrected-return-of-a-frozen-payer"), fault{paidTwice, settled(moves("b1.1", "ann", "shop", 1)), judgesMoney("b1.1")})
@@ -317,7 +314,6 @@ func TestPlantedBugsExceedTheAllowances(t *testing.T) {
 }
 
 func TestPlantedBugsTripTheChecksOfRepeats(t *testing.T) {
-	testkit.Integration(t)
 	const script = `
 		hub init
 		batch b1 rows=wes:26 rail=rejected

@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package histories
 
 import (
@@ -6,8 +8,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-
-	"github.com/payhub/payhub/internal/testkit"
 )
 
 // plantedBugs are put between the hub and the world, so the product needs no hook for them.
@@ -148,7 +148,6 @@ var plantedEndings = []struct {
 }
 
 func TestPlantedBugsTripTheChecksOfTheEnding(t *testing.T) {
-	testkit.Integration(t)
 	for _, bug := range plantedEndings {
 		r := replay(t, parse(bug.script), bug.plant)
 		for _, kind := range filter(bug.kinds, func(kind string) bool { return !r.has(kind) }) {
@@ -158,7 +157,6 @@ func TestPlantedBugsTripTheChecksOfTheEnding(t *testing.T) {
 }
 
 func TestPlantedBugsTripTheirChecks(t *testing.T) {
-	testkit.Integration(t)
 	h := parse(`
 		hub defaults
 		deposit d1 from=zoe to=shop amount=26 typed=typo

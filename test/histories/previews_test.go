@@ -1,14 +1,13 @@
+//go:build integration || slow
+
 package histories
 
 import (
 	"strings"
 	"testing"
-
-	"github.com/payhub/payhub/internal/testkit"
 )
 
 func TestPreviewsSayWhatBecomesOfTheMoney(t *testing.T) {
-	testkit.Integration(t)
 	expect := func(shown string, parts ...string) {
 		for _, part := range parts {
 			if !strings.Contains(shown, part) {

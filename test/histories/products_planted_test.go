@@ -1,13 +1,10 @@
+//go:build integration || slow
+
 package histories
 
-import (
-	"testing"
-
-	"github.com/payhub/payhub/internal/testkit"
-)
+import "testing"
 
 func TestPlantedBugsTripTheChecksOfProducts(t *testing.T) {
-	testkit.Integration(t)
 	all := (*world).judgeProducts
 	startsTwice := func(w *world) { // The hub really pays twice, because the repeated task has another name.
 		w.hub.deploy("twice.bpmn", agreementKinds[0].model(" again"))

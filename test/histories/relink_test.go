@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package histories
 
 import (
@@ -5,8 +7,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-
-	"github.com/payhub/payhub/internal/testkit"
 )
 
 const relink = "return:relink"
@@ -170,7 +170,6 @@ func (w *world) judgeUnbooked(booking *payment) {
 }
 
 func TestAPlantedBugTripsTheCheckOfAMovedReturn(t *testing.T) {
-	testkit.Integration(t)
 	h := parse(`
 		hub defaults
 		batch b1 rows=wes:26,zoe:26

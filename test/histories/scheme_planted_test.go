@@ -1,14 +1,13 @@
+//go:build integration || slow
+
 package histories
 
 import (
 	"strings"
 	"testing"
-
-	"github.com/payhub/payhub/internal/testkit"
 )
 
 func TestPlantedBugsTripTheChecksOfTheScheme(t *testing.T) {
-	testkit.Integration(t)
 	h := parse(`
 		hub defaults scheme=mojaloop
 		scheme-pay m1 from=ann to=pia amount=26

@@ -1,3 +1,5 @@
+//go:build slow
+
 package kafka_test
 
 import (
@@ -18,7 +20,6 @@ const installConsumers = `cp "$0"/* . && python3 -m venv .venv && .venv/bin/pip 
 
 // Each consumer is installed without further packages. Those that cannot read LZ4 show that the trial tells the codecs apart.
 func TestUsualConsumersReadTheDefaultCompression(t *testing.T) {
-	testkit.Torture(t)
 	server, dir := broker(t), t.TempDir()
 	sources, err := filepath.Abs("consumers")
 	if err != nil {

@@ -1,3 +1,5 @@
+//go:build slow
+
 package kafka_test
 
 import (
@@ -11,14 +13,12 @@ import (
 	"github.com/payhub/payhub/exporter/audit"
 	"github.com/payhub/payhub/exporter/audit/verify"
 	exporter "github.com/payhub/payhub/exporter/kafka"
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/test/kafka"
 	"github.com/twmb/franz-go/pkg/sr"
 )
 
 // TestARealRegistryTakesTheSchemas, with the strictest rule for their changes, and payhub verifies what it wrote with them.
 func TestARealRegistryTakesTheSchemas(t *testing.T) {
-	testkit.Torture(t)
 	registry, err := kafka.StartRegistry(t.Context())
 	if err != nil {
 		t.Fatal(err)

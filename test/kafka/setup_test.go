@@ -1,3 +1,5 @@
+//go:build slow
+
 package kafka_test
 
 import (
@@ -9,7 +11,6 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/test/kafka"
 )
 
@@ -21,7 +22,6 @@ var own struct {
 }
 
 func TestMain(m *testing.M) {
-	testkit.SlowPackage()
 	code := m.Run()
 	if own.broker != nil {
 		_ = own.broker.Stop() // a folder that stays is a temporary one

@@ -1,3 +1,5 @@
+//go:build slow
+
 package keycloak
 
 import (
@@ -54,7 +56,6 @@ func (s stage) payhub(ctx context.Context, out *output, environ []string, args .
 }
 
 func TestKeycloak(t *testing.T) {
-	testkit.Torture(t)
 	s := stage{grpc: hubtest.FreeAddress(t), http: hubtest.FreeAddress(t)}
 	s.keycloak = startKeycloak(t, s.http)
 	const oidc = "--gateway.security.oidc."

@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package mobile
 
 import (
@@ -100,7 +102,6 @@ func TestAPendingTransferKeepsItsHold(t *testing.T) {
 }
 
 func TestATransferOfAnotherAmountIsInDoubt(t *testing.T) {
-	testkit.Integration(t)
 	for name, faults := range map[string][]gsmasim.Fault{"at once": nil, "later": {gsmasim.Pending}} {
 		hubtest.Run(t, name, func(t *testing.T) {
 			provider := gsmasim.New()

@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package mobile
 
 import (
@@ -144,7 +146,6 @@ func TestACallbackWithAnotherAmountIsAnException(t *testing.T) {
 }
 
 func TestAnOperatorMayAcceptAnotherAmount(t *testing.T) {
-	testkit.Integration(t)
 	for name, delay := range map[string]time.Duration{"the callback is first": 0, "a poll has credited the payment": 45 * time.Second} {
 		hubtest.Run(t, name, func(t *testing.T) {
 			s := startShop(t)
@@ -169,7 +170,6 @@ func TestAnOperatorMayAcceptAnotherAmount(t *testing.T) {
 }
 
 func TestTheCallerLearnsOfAnotherAmountAfterACredit(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		states := make(chan string, 16)
 		caller := hubtest.NewServer(t, http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {

@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package mobile
 
 import (
@@ -19,10 +21,7 @@ import (
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
-func TestMain(m *testing.M) {
-	testkit.SlowPackage()
-	dev.Main(m)
-}
+func TestMain(m *testing.M) { dev.Main(m) }
 
 // hub is payhub with a provider for greenbank.
 type hub struct {

@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package mojaloop
 
 import (
@@ -115,7 +117,6 @@ func TestAConversionHasTheChecksOfAPayout(t *testing.T) {
 }
 
 func TestAConversionFollowsTheSwitch(t *testing.T) {
-	testkit.Integration(t)
 	const put, post = http.MethodPut, http.MethodPost
 	for _, format := range []string{"fspiop", "iso20022"} {
 		hubtest.Run(t, format, func(t *testing.T) {
@@ -151,7 +152,6 @@ func TestAConversionFollowsTheSwitch(t *testing.T) {
 }
 
 func TestAConversionWaitsOnlyForOurOwnDebitCap(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		s := newConvertingScheme(t, nil, nil)
 		s.hub.SetNetDebitCap(dev.PayerBank, money.Amount{Minor: 5_00, Currency: "USD"})
@@ -171,7 +171,6 @@ func TestAConversionWaitsOnlyForOurOwnDebitCap(t *testing.T) {
 
 // The backup has one payment that awaits its consent and one without a rate. It lacks the third.
 func TestConversionsAreRecoveredAfterARestore(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		store, data, since := t.TempDir(), t.TempDir(), time.Now().Format(time.RFC3339)
 		s := newConvertingScheme(t, nil, map[string]any{"times": map[string]any{"agreeTime": "20s"}}, "--backup.store", store)

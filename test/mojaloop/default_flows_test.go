@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package mojaloop
 
 import (
@@ -7,7 +9,6 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
@@ -30,7 +31,6 @@ func (s *scheme) run(t *testing.T, command string) {
 }
 
 func TestHooksLimitsAndRoutesApplyToTheScheme(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		settings := tariff()
 		settings["payerLimits"] = []map[string]any{{"period": "day", "amount": "50", "currency": "USD"}}
@@ -54,7 +54,6 @@ func TestHooksLimitsAndRoutesApplyToTheScheme(t *testing.T) {
 }
 
 func TestAPayeeAtTheSameTenantNeedsNoKeyFile(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		s := newScheme(t, nil, nil)
 		if err := os.Remove(filepath.Join(s.trusted, dev.PayerBank+".pem")); err != nil {

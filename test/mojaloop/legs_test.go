@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package mojaloop
 
 import (
@@ -12,7 +14,6 @@ import (
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/sim/simhub"
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
@@ -189,7 +190,6 @@ func TestRejectedLegsTakeNothing(t *testing.T) {
 
 // The quote expires while the payer thinks, so the transfer needs a second one.
 func TestLegsGetANewQuoteAfterALateConfirmation(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		s := newScheme(t, nil, map[string]any{"times": map[string]any{"consentTime": "1h"}})
 		id := s.Begin("confirmed", `{"confirm":true,`+dev.TransferBody("10.50", "USD")[1:])
@@ -205,7 +205,6 @@ func TestLegsGetANewQuoteAfterALateConfirmation(t *testing.T) {
 }
 
 func TestTheDebitCapPausesTheLegs(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		s := newScheme(t, nil, nil)
 		s.hub.SetNetDebitCap(dev.PayerBank, money.Amount{Minor: 10_00, Currency: "USD"})
@@ -224,7 +223,6 @@ func TestTheDebitCapPausesTheLegs(t *testing.T) {
 }
 
 func TestLegsDeclineATransferWhoseQuoteHasExpired(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		s := newScheme(t, map[string]any{"expiry": "10m"}, nil)
 		s.fault(t, simhub.Fault{Kind: simhub.Late, Method: http.MethodPost, Resource: "transfers", Delay: "301s"})
@@ -240,7 +238,6 @@ func TestLegsDeclineATransferWhoseQuoteHasExpired(t *testing.T) {
 // The backup has neither the quote nor the hold nor the transfer, and the switch commits before the restore. If the quote has changed
 // the legs, the payment needs the recorded ones.
 func TestLegsFindTheirTransferAfterARestore(t *testing.T) {
-	testkit.Integration(t)
 	for fee, books := range map[string]string{"": "green 900.00 (held 0.00), blue 0.00", "2": "green 898.00 (held 0.00), blue 0.00"} {
 		hubtest.Run(t, "fee "+fee, func(t *testing.T) {
 			store, data, since := t.TempDir(), t.TempDir(), time.Now().Format(time.RFC3339)

@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package mojaloop
 
 import (
@@ -15,7 +17,6 @@ import (
 	"github.com/payhub/payhub/adapters/mojaloop/jws"
 	"github.com/payhub/payhub/internal/platform/atomicfile"
 	"github.com/payhub/payhub/internal/sim/simhub"
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
@@ -56,7 +57,6 @@ type rotation struct {
 }
 
 func TestPaymentsRunThroughAKeyRotation(t *testing.T) {
-	testkit.Integration(t)
 	for _, c := range []rotation{
 		{"both ways", 50 * time.Second, 0, true},
 		{"the switch and the peer are slower than the propagation time", 150 * time.Second, 110 * time.Second, false},

@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package mojaloop
 
 import (
@@ -16,15 +18,11 @@ import (
 
 	"github.com/payhub/payhub/adapters/mojaloop/jws"
 	"github.com/payhub/payhub/internal/sim/simhub"
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
-func TestMain(m *testing.M) {
-	testkit.SlowPackage()
-	dev.Main(m)
-}
+func TestMain(m *testing.M) { dev.Main(m) }
 
 // scheme is a simulated hub with greenbank and bluebank, two tenants of one payhub, as its participants.
 type scheme struct {

@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package mojaloop
 
 import (
@@ -7,13 +9,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
 func TestABatchDoesNotOverrunASlowScheme(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) { payOverASlowScheme(t, newScheme(t, nil, nil), 200) })
 }
 

@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package mojaloop
 
 import (
@@ -22,7 +24,6 @@ func (s *scheme) bindRetiredFlows(t *testing.T) {
 
 // A changed copy may have checks that the flows with legs would skip.
 func TestAChangedCopyOfMojaloopTransferMustBeBound(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		s, body := newScheme(t, nil, nil), dev.TransferBody("10.50", "USD")
 		s.DeployRetiredFlows()
@@ -49,7 +50,6 @@ func TestAChangedCopyOfMojaloopTransferMustBeBound(t *testing.T) {
 }
 
 func TestAChangedCopyOfTheIncomingTransferMustBeBound(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		const creditedOnce = "green 1000.00 (held 0.00), blue 10.50"
 		s := newScheme(t, nil, nil)
@@ -75,7 +75,6 @@ func TestAChangedCopyOfTheIncomingTransferMustBeBound(t *testing.T) {
 }
 
 func TestAChangedCopyOfAConversionsFlowMustBeBound(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		s := newConvertingScheme(t, nil, nil)
 		s.DeployRetiredFlows()

@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package mojaloop
 
 import (
@@ -74,7 +76,6 @@ const (
 )
 
 func TestV1ConvertsACurrency(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		s := newConvertingScheme(t, map[string]any{"version": "2.0"}, nil, "--keys")
 		payer, stranger := newV1Caller(t, s, dev.PayerBank, "MSISDN/"+dev.Payer), newV1Caller(t, s, dev.PayerBank, "ACCOUNT_ID/7")
@@ -94,7 +95,6 @@ func TestV1ConvertsACurrency(t *testing.T) {
 }
 
 func TestV1RejectsAConversionThatItCouldNotConfirm(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		s := newSwitch(t, map[string]any{"version": "2.0"}, nil, "--keys")
 		s.Process = dev.StartWithoutLegs(t, "", s.flags...)
@@ -103,7 +103,6 @@ func TestV1RejectsAConversionThatItCouldNotConfirm(t *testing.T) {
 }
 
 func TestV1RespondsToARequestFromTheScheme(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		s := newScheme(t, nil, nil, "--keys")
 		payer, stranger := newV1Caller(t, s, dev.PayerBank, "MSISDN/"+dev.Payer), newV1Caller(t, s, dev.PayerBank, "ACCOUNT_ID/7")
@@ -137,7 +136,6 @@ func TestV1RespondsToARequestFromTheScheme(t *testing.T) {
 }
 
 func TestV1CarriesThePayersPassword(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		sent := make(chan string, 10)
 		phone := hubtest.NewServer(t, http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
@@ -174,7 +172,6 @@ func TestV1CarriesThePayersPassword(t *testing.T) {
 }
 
 func TestV1RegistersAndRemovesParties(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		s := newScheme(t, nil, nil, "--keys")
 		bank, other := newV1Caller(t, s, dev.PayeeBank, ""), newV1Caller(t, s, dev.PayerBank, "")
@@ -205,7 +202,6 @@ func TestV1RegistersAndRemovesParties(t *testing.T) {
 }
 
 func TestV1OrdersTheAmountThatThePayeeReceives(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		s := newScheme(t, nil, nil, "--keys")
 		s.addPayee(t, simhub.PeerOptions{Fee: "2", Commission: "1"})

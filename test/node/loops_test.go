@@ -1,3 +1,5 @@
+//go:build slow
+
 package node_test
 
 import (
@@ -150,7 +152,6 @@ func completeJobs(t *testing.T, gateway gatewaypb.GatewayClient, n int, fetch []
 }
 
 func TestALargeLoopNeedsLittleMemoryAndDelaysNoPayment(t *testing.T) {
-	testkit.Integration(t)
 	items := *loopItems
 	recipients := make([]map[string]any, items)
 	for i := range recipients {
@@ -197,7 +198,6 @@ func TestALargeLoopNeedsLittleMemoryAndDelaysNoPayment(t *testing.T) {
 }
 
 func TestAListThatGrowsWithoutEndNeedsLittleMemory(t *testing.T) {
-	testkit.Integration(t)
 	p, _, _ := startLoop(t, `<exclusiveGateway id="again"/><subProcess id="grow"><extensionElements><z:ioMapping>
 		<z:output source="=append(list, item)" target="list"/></z:ioMapping></extensionElements><startEvent id="inner"/></subProcess>
 		<sequenceFlow id="f1" sourceRef="start" targetRef="again"/><sequenceFlow id="f2" sourceRef="again" targetRef="grow"/>

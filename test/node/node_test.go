@@ -1,3 +1,5 @@
+//go:build slow
+
 // Package node_test runs the payhub binary as users do: it starts it, ends it in every way, and
 // looks at what it says and what is left.
 package node_test

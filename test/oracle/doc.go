@@ -16,7 +16,7 @@
 // each seed are equal and which known difference ends it; `go test ./engine/core -run Differential -pin` rewrites the file. To record
 // and compare 2,000 seeds (about 15 minutes):
 //
-//	go test ./test/oracle -run RecordRandom -random 2000 -servers 14 -parallel 14 -timeout 0 -folder "$DIR"
+//	go test -tags slow ./test/oracle -run RecordRandom -random 2000 -servers 14 -parallel 14 -timeout 0 -folder "$DIR"
 //	go test ./engine/core -run Differential -v -folder "$DIR"
 //
 // The second command counts the seeds by known difference (docs/compatibility/zeebe.md), and fails on any other. Seeds with native user

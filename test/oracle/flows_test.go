@@ -1,3 +1,5 @@
+//go:build slow
+
 package oracle
 
 import (
@@ -23,10 +25,7 @@ var (
 )
 
 // TestMain sees to it that no goroutine outlives the tests.
-func TestMain(m *testing.M) {
-	testkit.SlowPackage()
-	testkit.Main(m)
-}
+func TestMain(m *testing.M) { testkit.Main(m) }
 
 const root = "../.."
 
@@ -241,7 +240,7 @@ func TestTable(t *testing.T) {
 		return
 	}
 	if have, err := os.ReadFile(tablePage); err != nil || string(have) != page {
-		t.Errorf("%s is not what the traces say (%v): run go test ./test/oracle -run TestTable -update", tablePage, err)
+		t.Errorf("%s is not what the traces say (%v): run go test -tags slow ./test/oracle -run TestTable -update", tablePage, err)
 	}
 }
 

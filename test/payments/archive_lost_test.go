@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package payments_test
 
 import (
@@ -142,7 +144,6 @@ func (i interrupter) Write(line []byte) (int, error) {
 }
 
 func TestAReplayShowsItsProgressAndIsRepeatedAfterAnInterruption(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		a := startArchived(t)
 		paid := payWithLegs(t, a.Process, "after the backup", "10.00")

@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package payments_test
 
 import (
@@ -92,7 +94,6 @@ func TestARestoreCreatesThePartitionsThatWereAddedAfterItsBackup(t *testing.T) {
 }
 
 func TestARestoreAcrossAddedPartitionsWithADamagedArchive(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		g := startGrowing(t)
 		time.Sleep(5 * time.Second)

@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package payments_test
 
 import (
@@ -209,7 +211,6 @@ func TestARestoreFromTheArchiveContinuesWhatFollowedTheBackup(t *testing.T) {
 }
 
 func TestADamagedArchiveIsReportedAndNeverHalfApplied(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		a := startArchived(t)
 		time.Sleep(5 * time.Second)

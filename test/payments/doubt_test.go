@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package payments_test
 
 import (
@@ -46,12 +48,6 @@ func TestAnAnswerThatComesTooLate(t *testing.T) {
 			expectMoney(t, p, money(700))
 		})
 	}
-}
-
-// inDoubtSince says whether a transfer is in doubt because of faults that hit the operation and the question for its
-// status.
-func inDoubtSince(t *testing.T, p *dev.Process) func(dev.Transfer) bool {
-	return func(shown dev.Transfer) bool { return shown.Code() == "IN_DOUBT" && hit(t, p) >= 2 }
 }
 
 // decide publishes an operator's decision as a Zeebe client does.

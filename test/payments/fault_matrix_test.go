@@ -1,9 +1,9 @@
+//go:build integration || slow
+
 package payments_test
 
 import (
-	"encoding/json"
 	"fmt"
-	"net/http"
 	"testing"
 
 	"github.com/payhub/payhub/internal/testkit/hubtest"
@@ -79,33 +79,4 @@ func (e *expectation) pay(t *testing.T, name string, want outcome) dev.Transfer 
 	}
 	expectMoney(t, e.p, money(e.cents))
 	return end
-}
-
-// money is Process.Money when so many cents have moved and nothing is held.
-func money(cents int) string {
-	left := 100_000 - cents
-	return fmt.Sprintf("green %d.%02d (held 0.00), blue %d.%02d", left/100, left%100, cents/100, cents%100)
-}
-
-func setFaults(t *testing.T, p *dev.Process, faults ...dev.Fault) {
-	t.Helper()
-	body, err := json.Marshal(map[string]any{"faults": append([]dev.Fault{}, faults...)})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if a := p.Ask(http.MethodPut, "/sim/faults", string(body)); a.Status != http.StatusOK {
-		t.Fatalf("the faults are refused: %d %s", a.Status, a.Body)
-	}
-}
-
-// hit counts the operations that the faults hit so far.
-func hit(t *testing.T, p *dev.Process) (n int) {
-	t.Helper()
-	var plan struct{ Faults []struct{ Hit int } }
-	a := p.Ask(http.MethodGet, "/sim/faults", "")
-	a.JSON(t, &plan)
-	for _, f := range plan.Faults {
-		n += f.Hit
-	}
-	return n
 }

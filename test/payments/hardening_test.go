@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package payments_test
 
 import (
@@ -8,7 +10,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
@@ -36,7 +37,6 @@ func TestAForeignPageCannotUseADevHub(t *testing.T) {
 
 // Only the binary sets its umask.
 func TestTheDataFolderIsPrivate(t *testing.T) {
-	testkit.Integration(t)
 	data := t.TempDir()
 	if err := os.Chmod(data, 0o755); err != nil {
 		t.Fatal(err)

@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package payments_test
 
 import (
@@ -19,13 +21,6 @@ import (
 
 const feeHook = "hooks: {payer: {fees: {decision: fees-and-limits}, feeAccount: fees}}"
 
-// hookHub is a hub whose tenants are in a configuration file.
-type hookHub struct {
-	taskHub
-	config string
-	client *sdk.Client
-}
-
 // startHooks starts a hub with the fees example and greenbank's fee account.
 func startHooks(t *testing.T, green, blue string, flags ...string) hookHub {
 	h := startBound(t, green, blue, flags...)
@@ -33,31 +28,6 @@ func startHooks(t *testing.T, green, blue string, flags ...string) hookHub {
 		t.Fatal(out, errs)
 	}
 	return h
-}
-
-// startBound is startHooks without the fee account.
-func startBound(t *testing.T, green, blue string, flags ...string) hookHub {
-	h := hookHub{config: filepath.Join(t.TempDir(), "payhub.yaml")}
-	h.t = t
-	h.bind(green, blue)
-	h.Process = dev.Start(t, "", append(flags, "--config", h.config)...)
-	var err error
-	if h.client, err = hubtest.Dial(h.Addresses.GRPC); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { h.client.Close() })
-	h.run("deploy", filepath.Join(dev.Root(), "examples", "fees-and-limits"))
-	return h
-}
-
-func (h hookHub) bind(green, blue string) {
-	text := fmt.Sprintf("hub: {tenants: [{%s}, {%s}]}\n", strings.Trim("id: greenbank, "+green, ", "), strings.Trim("id: bluebank, "+blue, ", "))
-	if err := os.WriteFile(h.config+".new", []byte(text), 0o600); err != nil {
-		h.t.Fatal(err)
-	}
-	if err := os.Rename(h.config+".new", h.config); err != nil {
-		h.t.Fatal(err)
-	}
 }
 
 // deployWorkerHook deploys a process with one job, whose type is the process id.
@@ -90,17 +60,6 @@ func (h hookHub) nextJob(jobType string) (job *gatewaypb.ActivatedJob) {
 func (h hookHub) complete(job *gatewaypb.ActivatedJob, variables string) {
 	h.t.Helper()
 	if _, err := h.client.Gateway().CompleteJob(h.t.Context(), &gatewaypb.CompleteJobRequest{JobKey: job.Key, Variables: variables}); err != nil {
-		h.t.Fatal(err)
-	}
-}
-
-func (h hookHub) cancel(id string) {
-	h.t.Helper()
-	view, err := h.client.Lookup(h.t.Context(), sdk.OnceKey{Tenant: "greenbank", API: "transfer", Key: id})
-	if err == nil {
-		err = h.client.Cancel(h.t.Context(), view.Key)
-	}
-	if err != nil {
 		h.t.Fatal(err)
 	}
 }

@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package payments_test
 
 import (
@@ -14,7 +16,6 @@ import (
 )
 
 func TestANodeStartsWhileOneLedgerIsDown(t *testing.T) {
-	testkit.Integration(t)
 	server := ledgertest.PostgresFor(t)
 	if err := server.Kill(); err != nil {
 		t.Fatal(err)

@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package payments_test
 
 import (
@@ -7,13 +9,11 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/ledgertest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
 func TestTenantsBehindPgBouncerShareALedgerOnlyOnPurpose(t *testing.T) {
-	testkit.Integration(t)
 	server := ledgertest.PostgresFor(t)
 	pooled := server.PgBouncerFor(t)
 	if err := server.Exec(t.Context(), `CREATE SCHEMA green; CREATE SCHEMA blue; CREATE SCHEMA lists`); err != nil {

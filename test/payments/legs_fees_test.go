@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package payments_test
 
 import (
@@ -10,11 +12,6 @@ import (
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
-
-// startLegs starts a hub with the default flow, and with settings for its two tenants.
-func startLegs(t *testing.T, green, blue string) hookHub {
-	return startBound(t, green, blue)
-}
 
 // process draws flow nodes in a row. more is further XML for the process.
 func process(id, more string, nodes ...string) sdk.Resource {

@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package payments_test
 
 import (
@@ -7,7 +9,6 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/engine/gatewaypb"
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
@@ -26,7 +27,6 @@ func creditOf(key, amount string) string {
 
 // Each flow has an honest mistake, and no gateway that looks at a result.
 func TestAMistakeInAReleasedFlowMovesNoMoney(t *testing.T) {
-	testkit.Integration(t)
 	var (
 		hold     = job("hold", "hold", `{tenant: tenantId, key: transactionId + ":hold", account: "green-1", amount: amount}`)
 		credit   = job("credit", "credit", creditOf(`transactionId + ":credit"`, "amount"))

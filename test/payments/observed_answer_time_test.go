@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package payments_test
 
 import (
@@ -7,7 +9,6 @@ import (
 
 	"github.com/payhub/payhub/engine/enginepb"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/internal/testkit/retiredflows"
 	"github.com/payhub/payhub/test/payments/dev"
@@ -15,7 +16,6 @@ import (
 
 // How long an account system may take to answer is a variable of the payment.
 func TestAPaymentSaysHowLongItWaitsForAnswers(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, testAPaymentSaysHowLongItWaitsForAnswers)
 }
 

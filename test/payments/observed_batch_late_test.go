@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package payments_test
 
 import (
@@ -7,13 +9,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
 func TestBatchTotalsFollowALateSuccessWithoutAnOperationsStore(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		p := dev.StartWithoutLegs(t, "", "--operations.store", "none")
 		file, _ := wages(50) // the last row, of 0.50, has an unknown payee
@@ -30,7 +30,6 @@ func TestBatchTotalsFollowALateSuccessWithoutAnOperationsStore(t *testing.T) {
 }
 
 func TestARowWithoutLegsDoesNotStartAfterItHasSucceededLate(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		p := dev.StartWithoutLegs(t, "")
 		file, _ := wages(50)

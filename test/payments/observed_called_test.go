@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package payments_test
 
 import (
@@ -8,7 +10,6 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/engine/gatewaypb"
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
@@ -21,7 +22,6 @@ const callingFlow = `<definitions xmlns="http://www.omg.org/spec/BPMN/20100524/M
 <sequenceFlow id="b" sourceRef="pay" targetRef="e"/><endEvent id="e"/></process></definitions>`
 
 func TestAFlowOfSomebodyElsePaysBetweenTenants(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, testAFlowOfSomebodyElsePaysBetweenTenants)
 }
 
@@ -55,7 +55,6 @@ func expectListedPayments(t *testing.T, p *dev.Process, want int) {
 }
 
 func TestAPaymentWhoseFlowCallsLocalTransferCountsOnce(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		p := dev.StartWithoutLegs(t, "", "--hub.tenants", "[{id: greenbank, defaultPayee: bluebank, flows: {payment-transfer: calls}}, bluebank]")
 		h := customHub{p, t, gatewaypb.NewGatewayClient(p.Dial())}

@@ -1,9 +1,10 @@
+//go:build integration || slow
+
 package payments_test
 
 import (
 	"testing"
 
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
@@ -11,7 +12,6 @@ import (
 // An operation whose answer is lost, at an account system that does not answer the question for the status either, is
 // in doubt: the channel says so, nothing is released, and a person's decision ends it.
 func TestAPersonDecidesWhatStaysUnknown(t *testing.T) {
-	testkit.Integration(t)
 	for _, c := range []struct {
 		name, bank, operation, kind, decision string
 		clear                                 bool // the account system answers again before the decision

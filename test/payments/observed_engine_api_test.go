@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package payments_test
 
 import (
@@ -10,7 +12,6 @@ import (
 )
 
 func TestBatchModificationLeavesNoMoneyInDoubtBehind(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		v := v2{T: t, hub: dev.StartWithoutLegs(t, "")}
 		setFaults(t, v.hub, dev.Fault{Kind: "answer-lost-after-commit", Target: "bluebank/credit", Count: 1}, dev.Fault{Kind: "error-5xx", Target: "bluebank/status", Share: 1})

@@ -1,9 +1,10 @@
+//go:build integration || slow
+
 package payments_test
 
 import (
 	"testing"
 
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
@@ -11,7 +12,6 @@ import (
 // Each operation of a payment meets each fault once. Whatever the answer's fate, the outcome is found out, nothing is
 // done twice, and the status is what the ledgers' books say.
 func TestEveryFaultAtEveryOperation(t *testing.T) {
-	testkit.Integration(t)
 	for _, operation := range []struct {
 		target string
 		except map[string]outcome // other than committed, by kind

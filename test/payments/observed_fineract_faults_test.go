@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package payments_test
 
 import (
@@ -9,13 +11,11 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/internal/sim/fineractdouble"
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
 func TestABookingThatKeepsFailingRaisesAnIncident(t *testing.T) {
-	testkit.Integration(t)
 	for code, status := range map[string]int{
 		"error.msg.fixeddepositaccount.account.trasaction.withdraw.notallowed": http.StatusServiceUnavailable,
 		"error.msg.unlisted": http.StatusForbidden,

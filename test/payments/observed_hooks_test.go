@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package payments_test
 
 import (
@@ -26,7 +28,6 @@ func startFeeWithoutLegs(t *testing.T, binding string) hookHub {
 }
 
 func TestACancelledPaymentThatIsBookedLateKeepsItsFee(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		h := startFeeWithoutLegs(t, bindsLocalTransfer)
 		setFaults(t, h.Process, dev.Fault{Kind: "error-5xx", Target: "greenbank/book", Share: 1})
@@ -42,7 +43,6 @@ func TestACancelledPaymentThatIsBookedLateKeepsItsFee(t *testing.T) {
 }
 
 func TestAPaymentThatIsCancelledBeforeItsFeeIsCreditedIsReported(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		h := startFeeWithoutLegs(t, bindsLocalTransfer)
 		setFaults(t, h.Process, dev.Fault{Kind: "error-5xx", Target: "greenbank/credit", Share: 1})
@@ -65,7 +65,6 @@ func TestAPaymentThatIsCancelledBeforeItsFeeIsCreditedIsReported(t *testing.T) {
 
 // A copy from before there were hooks has the id of the retired flow.
 func TestAFlowThatSkipsTheHooksMovesNoMoney(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		h := startFeeWithoutLegs(t, bindsLocalTransfer)
 		skipHooks := strings.NewReplacer("paymentHooks = null", "true", "paymentHooks != null", "false")
@@ -82,7 +81,6 @@ func TestAFlowThatSkipsTheHooksMovesNoMoney(t *testing.T) {
 }
 
 func TestAFlowWithoutLegsChargesTheFeeOfItsHook(t *testing.T) {
-	testkit.Integration(t)
 	for scheme, binding := range map[string]string{"local": bindsLocalTransfer, "mojaloop": bindsMojaloopFlows} {
 		hubtest.Run(t, scheme, func(t *testing.T) {
 			h := startFeeWithoutLegs(t, binding)

@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package payments_test
 
 import (
@@ -11,7 +13,6 @@ import (
 )
 
 func TestAnOperatorEndsTheDoubtAfterDismissingALateSuccess(t *testing.T) {
-	testkit.Integration(t)
 	for _, channel := range []string{"mojaloop", "gsma"} {
 		hubtest.Run(t, channel, func(t *testing.T) {
 			h := startCustom(t, "book_hold")

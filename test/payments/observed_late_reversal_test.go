@@ -1,16 +1,16 @@
+//go:build integration || slow
+
 package payments_test
 
 import (
 	"testing"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
 func TestALateReversalEndsWhenTheCreditWasReversedUnderAnotherKey(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		h := &reconciled{Process: dev.StartWithoutLegs(t, ""), t: t}
 		id := h.pay("late", "5000.00", "ABORTED")

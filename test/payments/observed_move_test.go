@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package payments_test
 
 import (
@@ -5,7 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
@@ -13,7 +14,6 @@ import (
 // The payee is credited, and nobody knows it. The token goes back to the hold: hold and credit are sent again with the keys they had,
 // and the money moves once. It does not go to where the hold is released: that would make money.
 func TestAMovedTokenMovesNoMoneyTwice(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, testAMovedTokenMovesNoMoneyTwice)
 }
 

@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package payments_test
 
 import (
@@ -13,7 +15,6 @@ import (
 )
 
 func TestTheOverviewHasExactTotalsAndFollowsALateSuccess(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		p := dev.StartWithoutLegs(t, "")
 		const most = "92233720368547758.07" // twice this overflows an int64 of cents

@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package payments_test
 
 import (
@@ -7,13 +9,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
 func TestAFlowWithoutLegsIsFinalOnlyIfItsPostingsAreRight(t *testing.T) {
-	testkit.Integration(t)
 	const eleven, one = `amount: {amount: "11.00", currency: "USD"}`, `{amount: "1.00", currency: "USD"}`
 	with := func(task string, edits ...string) string { return strings.NewReplacer(edits...).Replace(task) }
 	constant := func(task string) string { return with(task, `transactionId + ":`, `"`) }
@@ -59,7 +59,6 @@ func TestAFlowWithoutLegsIsFinalOnlyIfItsPostingsAreRight(t *testing.T) {
 }
 
 func TestLintDeployAndDoctorWarnOfAFlowWithoutLegs(t *testing.T) {
-	testkit.Integration(t)
 	file := filepath.Join(t.TempDir(), "own.bpmn")
 	if err := os.WriteFile(file, process("own", "", job("credit", "credit", "{}")).Content, 0o600); err != nil {
 		t.Fatal(err)
@@ -77,7 +76,6 @@ func TestLintDeployAndDoctorWarnOfAFlowWithoutLegs(t *testing.T) {
 }
 
 func TestTheHoldCheckLeavesWrongPostingsToAnOperator(t *testing.T) {
-	testkit.Integration(t)
 	hold := func(id string) string {
 		return job(id, "hold", `{tenant: tenantId, key: transactionId + ":`+id+`", account: "green-1", amount: amount}`)
 	}

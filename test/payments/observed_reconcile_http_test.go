@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package payments_test
 
 import (
@@ -5,13 +7,11 @@ import (
 	"testing"
 
 	"github.com/payhub/payhub/internal/sim/amskit/bank"
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
 func TestAReleasedFlowsFeeIsNoBreakAtAnHTTPAdapter(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		core := bank.NewCore()
 		for account, phone := range map[string]string{"green-1": dev.Payer, "fees": "27710000001"} {

@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package payments_test
 
 import (
@@ -9,14 +11,12 @@ import (
 
 	"github.com/payhub/payhub/engine/gatewaypb"
 	"github.com/payhub/payhub/internal/ops"
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/internal/testkit/retiredflows"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
 func TestAPayoutByAFlowsOwnTaskReconcilesAndItsCallbackIsNoException(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		p := dev.StartWithoutLegs(t, "")
 		h := customHub{p, t, gatewaypb.NewGatewayClient(p.Dial())}

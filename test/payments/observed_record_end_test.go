@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package payments_test
 
 import (
@@ -16,7 +18,6 @@ import (
 const untilSwept = 2*time.Minute + 10*time.Second
 
 func TestAFlowThatEndsWithAHoldOpenIsSettled(t *testing.T) {
-	testkit.Integration(t)
 	for _, c := range []struct {
 		before, state string
 		moved         int
@@ -42,7 +43,6 @@ func TestAFlowThatEndsWithAHoldOpenIsSettled(t *testing.T) {
 }
 
 func TestALateBookingShowsTheAccountSystemsCharge(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		dir := t.TempDir()
 		h := startCustom(t, "book_hold", append(onFineractCharging(t, 25), "--exporters", fmt.Sprintf("[{kind: file, dir: %q, payments: true, filter: {include: [journal]}}]", dir))...)
@@ -66,7 +66,6 @@ func TestALateBookingShowsTheAccountSystemsCharge(t *testing.T) {
 
 // The payee's account system answers no status query, so only an operator can end the doubt.
 func TestAnOperatorDecidesAboutAnEndedPayment(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		h := startCustom(t, "book_hold")
 		id, job := h.pay("decided")
@@ -87,7 +86,6 @@ func TestAnOperatorDecidesAboutAnEndedPayment(t *testing.T) {
 
 // Without an operations store, the hub cannot give the key a new id.
 func TestACorrelationIDThatComesAgainAfterTheRetentionIsRejected(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		p := dev.StartWithoutLegs(t, "", "--engine.idempotency.retention", "10s", "--operations.store", "none")
 		p.AwaitEnd(p.Begin("wages-may", dev.TransferBody("10.00", "USD")))

@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package payments_test
 
 import (
@@ -15,7 +17,6 @@ import (
 )
 
 func TestPaymentEventsAcrossARestartAndALateBooking(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		dir, plain := t.TempDir(), t.TempDir()
 		args := []string{"--exporters", fmt.Sprintf("[{kind: file, dir: %q, payments: true, filter: {include: [journal]}}, {kind: file, id: plain, dir: %q}]", dir, plain)}
@@ -51,7 +52,6 @@ func TestPaymentEventsAcrossARestartAndALateBooking(t *testing.T) {
 }
 
 func TestAPaymentWithoutProgressGetsAnIncident(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		h := startCustom(t, "credit_payee", "--hub.stallTimeout", "5s")
 		id, job := h.pay("stalled")

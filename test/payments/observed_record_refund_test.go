@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package payments_test
 
 import (
@@ -12,24 +14,7 @@ import (
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
-// refund has bluebank refund an amount, and returns the state that the refund ends in.
-func refund(t *testing.T, p *dev.Process, original, callerID, amount string) string {
-	t.Helper()
-	a := p.Ask(http.MethodPost, "/channel/transfer/"+original+"/refund", fmt.Sprintf(`{"amount":{"amount":%q,"currency":"USD"}}`, amount),
-		"Platform-TenantId: "+dev.PayeeBank, "X-CorrelationID: "+callerID, "Content-Type: application/json")
-	var shown dev.Transfer
-	if a.JSON(t, &shown); a.Status != http.StatusOK {
-		return fmt.Sprint(a.Status, a.Body)
-	}
-	testkit.Eventually(t, "the refund ends", func() bool {
-		p.Ask(http.MethodGet, "/channel/transfer/"+shown.TransactionID, "", "Platform-TenantId: "+dev.PayeeBank).JSON(t, &shown)
-		return shown.CompletedTimestamp != nil
-	})
-	return shown.TransferState
-}
-
 func TestConcurrentPartialRefundsNeverExceedThePayment(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		p := dev.StartWithoutLegs(t, "", "--hub.tenants", "[{id: greenbank, defaultPayee: bluebank}, {id: bluebank}]")
 		p.AwaitEnd(p.Begin("so that the payee could afford more", dev.TransferBody("50.00", "USD")))
@@ -65,7 +50,6 @@ func TestConcurrentPartialRefundsNeverExceedThePayment(t *testing.T) {
 }
 
 func TestAnAbortedRefundIsNotBookedLateAfterAnotherWasPaid(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		p := dev.StartWithoutLegs(t, "")
 		p.AwaitEnd(p.Begin("so that the payee could afford more", dev.TransferBody("50.00", "USD")))

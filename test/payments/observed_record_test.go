@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package payments_test
 
 import (
@@ -137,7 +139,6 @@ func expectListed(t *testing.T, p *dev.Process, id, state string) {
 }
 
 func TestAFlowThatEndsBeforeAnyMoneyJobIsAborted(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		h := startCustom(t, "hold_money", harmlessCustomJob...)
 		for code, end := range map[string]func(*gatewaypb.ActivatedJob){
@@ -167,7 +168,6 @@ func TestAFlowThatEndsBeforeAnyMoneyJobIsAborted(t *testing.T) {
 }
 
 func TestTermsAndResultsCannotBeOverwritten(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		h := startCustom(t, "hold_money")
 		id, job := h.pay("terms")
@@ -198,7 +198,6 @@ func TestTermsAndResultsCannotBeOverwritten(t *testing.T) {
 
 // These variables mark a refund and an incoming transfer among instances without a journal.
 func TestVariablesDoNotHideAPaymentFromListsAndReconciliation(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		h := startCustom(t, "hold_money")
 		for _, name := range []string{"originalTransactionId", "incomingTransferId"} {
@@ -213,7 +212,6 @@ func TestVariablesDoNotHideAPaymentFromListsAndReconciliation(t *testing.T) {
 }
 
 func TestAPaymentWhoseCallbackCannotStartDoesNotStart(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		p := dev.StartWithoutLegs(t, "")
 		gateway, caller := gatewaypb.NewGatewayClient(p.Dial()), hubtest.NewServer(t, http.NotFoundHandler())
@@ -238,7 +236,6 @@ func TestAPaymentWhoseCallbackCannotStartDoesNotStart(t *testing.T) {
 }
 
 func TestOneStatusBetweenCreditAndBooking(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		h := startCustom(t, "book_hold")
 		id, job := h.pay("healthy")

@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package payments_test
 
 import (
@@ -5,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/payhub/payhub/engine/gatewaypb"
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/internal/testkit/retiredflows"
 )
@@ -23,12 +24,10 @@ func (h customHub) deployOneTask(then string) (definitionKey int64) {
 }
 
 func TestCancellingAtAnUndeclaredTask(t *testing.T) {
-	testkit.Integration(t)
 	cancelAtCustomTask(t, "IN_DOUBT")
 }
 
 func TestCancellingAtAHarmlessTask(t *testing.T) {
-	testkit.Integration(t)
 	cancelAtCustomTask(t, "ABORTED", harmlessCustomJob...)
 }
 

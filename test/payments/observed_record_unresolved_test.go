@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package payments_test
 
 import (
@@ -9,13 +11,11 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/gatewaypb"
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
 func TestAHoldIsKeptAfterAJobThatMayHavePaid(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		h := startCustom(t, "credit_payee")
 		var ids []string
@@ -46,7 +46,6 @@ func TestAHoldIsKeptAfterAJobThatMayHavePaid(t *testing.T) {
 }
 
 func TestADecisionCannotContradictConfirmedPostings(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		hooks := startFeeWithoutLegs(t, bindsLocalTransfer)
 		h := customHub{hooks.Process, t, gatewaypb.NewGatewayClient(hooks.Dial())}
@@ -68,7 +67,6 @@ func TestADecisionCannotContradictConfirmedPostings(t *testing.T) {
 }
 
 func TestAPaymentInDoubtOutlivesTheRetention(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		const retention = 3 * time.Minute
 		h := startCustom(t, "book_hold", "--engine.idempotency.retention", retention.String())

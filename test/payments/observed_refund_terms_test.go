@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package payments_test
 
 import (
@@ -15,7 +17,6 @@ import (
 )
 
 func TestARefundUsesTheRecordedAccounts(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		core, flags := startFineract(t, 0)
 		p := dev.StartWithoutLegs(t, "", flags...)
@@ -50,7 +51,6 @@ func TestARefundUsesTheRecordedAccounts(t *testing.T) {
 }
 
 func TestAPayoutWithoutARecordedAccountIsNotRefunded(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		h := startCustom(t, "credit_payee")
 		funding, job := h.pay("so that the payee could afford a refund")
@@ -70,7 +70,6 @@ func TestAPayoutWithoutARecordedAccountIsNotRefunded(t *testing.T) {
 }
 
 func TestAPaidRefundIsNotCountedAsInDoubt(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		p := dev.StartWithoutLegs(t, "")
 		if state := refund(t, p, paid(p, "original"), "back", "4.00"); state != "COMMITTED" {

@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package payments_test
 
 import (
@@ -7,7 +9,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
@@ -29,7 +30,6 @@ func startPausing(t *testing.T, before int) (*disaster, hookHub) {
 }
 
 func TestAFlowWithoutLegsWaitsForTheRecovery(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		d, h := startPausing(t, 0)
 		cancelled, wanted := h.Begin("cancelled", dev.TransferBody("300.00", "USD")), h.Begin("wanted", dev.TransferBody("1.00", "USD"))
@@ -46,7 +46,6 @@ func TestAFlowWithoutLegsWaitsForTheRecovery(t *testing.T) {
 }
 
 func TestALostPaymentWithoutLegsStaysCancelled(t *testing.T) {
-	testkit.Integration(t)
 	for _, c := range []struct {
 		name        string
 		pauseBefore int
@@ -88,7 +87,6 @@ func TestALostPaymentWithoutLegsStaysCancelled(t *testing.T) {
 }
 
 func TestARecoveredBatchSkipsACancelledRowWithoutLegs(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		d, h := startPausing(t, 0)
 		d.backUp(h.Process)

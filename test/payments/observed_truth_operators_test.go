@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package payments_test
 
 import (
@@ -12,7 +14,6 @@ import (
 
 	"github.com/payhub/payhub/engine/enginepb"
 	"github.com/payhub/payhub/engine/gatewaypb"
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
@@ -21,7 +22,6 @@ import (
 // forges variables or has the payment cancelled, and operators cancel payments and overwrite their variables at random moments. In the
 // end every status is what both ledgers say, and reconciliation finds no break.
 func TestStatusIsTrueWithOperatorsAndModifiedFlows(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		count, seed := number(t, "TRUTH_PAYMENTS", 80), uint64(number(t, "TRUTH_SEED", 1))
 		t.Logf("TRUTH_PAYMENTS=%d TRUTH_SEED=%d", count, seed)

@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package payments_test
 
 import (
@@ -12,7 +14,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
@@ -49,7 +50,6 @@ func expectMoneyNow(t *testing.T, p *dev.Process, want string) {
 }
 
 func TestAPaymentThatWasCancelledAfterTheBackupStaysCancelled(t *testing.T) {
-	testkit.Integration(t)
 	for _, firstStep := range []string{"prepare", "reserve"} {
 		hubtest.Run(t, firstStep, func(t *testing.T) {
 			d, p := startDelaying(t, firstStep)
@@ -74,7 +74,6 @@ func TestAPaymentThatWasCancelledAfterTheBackupStaysCancelled(t *testing.T) {
 }
 
 func TestPayrollsThatWereStoppedAfterTheBackupStayStopped(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		d := &disaster{t: t, backups: t.TempDir()}
 		p := dev.Start(t, "", "--backup.store", d.backups, "--hub.tenants", holdingTenants)
@@ -109,7 +108,6 @@ func TestPayrollsThatWereStoppedAfterTheBackupStayStopped(t *testing.T) {
 }
 
 func TestEarlierPaymentsAreNotRefundedBeforeTheRecovery(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		d := &disaster{t: t, backups: t.TempDir()}
 		p := dev.Start(t, "", "--backup.store", d.backups)
@@ -163,7 +161,6 @@ func TestARejectedRefundThatIsRepeatedBeforeTheRecoveryStaysRejected(t *testing.
 }
 
 func TestRestoredWorkContinuesWithoutAStore(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		d, p := startDelaying(t, "prepare")
 		p.Begin("restored", dev.TransferBody("1.00", "USD"))
@@ -178,7 +175,6 @@ func TestRestoredWorkContinuesWithoutAStore(t *testing.T) {
 }
 
 func TestRestoredWorkWaitsForAnApprovedAction(t *testing.T) {
-	testkit.Integration(t)
 	for name, flags := range map[string][]string{"recover": nil, "nothing to recover": {"--nothing"}} {
 		hubtest.Run(t, name, func(t *testing.T) {
 			d, p := startDelaying(t, "prepare")

@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package payments_test
 
 import (
@@ -97,7 +99,6 @@ func TestAStoredTenantIsNotRestoredWithEmptyBooks(t *testing.T) {
 }
 
 func TestARestoreRejectsALedgerDatabaseThatIsEmpty(t *testing.T) {
-	testkit.Integration(t)
 	server := ledgertest.PostgresFor(t)
 	if err := server.Exec(t.Context(), `CREATE SCHEMA kept; CREATE SCHEMA lost`); err != nil {
 		t.Fatal(err)

@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package payments_test
 
 import (
@@ -5,13 +7,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
 func TestManualReviewExample(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, testManualReviewExample)
 }
 

@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package payments_test
 
 import (
@@ -67,7 +69,6 @@ func (r *rewinder) get(path string) func() string {
 }
 
 func TestRepeatedRestoresOfALaggingStoreForgetNothing(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		r, tails := startRewinder(t), t.TempDir()
 		payWithLegs(t, r.Process, "before the backup", "1.00")

@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package payments_test
 
 import (
@@ -16,7 +18,6 @@ import (
 
 // The backup has both payments before their dates, and lacks the fee. The first one is paid before the restore.
 func TestScheduledPaymentsKeepAFeeThatTheBackupLacks(t *testing.T) {
-	testkit.Integration(t)
 	const (
 		order = `{"from":{"type":"MSISDN","id":"` + dev.Payer + `"},"to":{"type":"MSISDN","id":"` + dev.Payee + `"},` +
 			`"amount":"100","currency":"USD","executeAt":%q}`

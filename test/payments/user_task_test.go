@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package payments_test
 
 import (
@@ -14,12 +16,6 @@ import (
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
-// taskHub drives user tasks through the REST API and the command line.
-type taskHub struct {
-	*dev.Process
-	t *testing.T
-}
-
 func startTaskHub(t *testing.T, models ...string) taskHub {
 	h := taskHub{dev.Start(t, ""), t}
 	for i, model := range models {
@@ -27,16 +23,6 @@ func startTaskHub(t *testing.T, models ...string) taskHub {
 	}
 	h.run(append([]string{"deploy"}, models...)...)
 	return h
-}
-
-// run runs a command that must succeed, and returns its output.
-func (h taskHub) run(args ...string) string {
-	h.t.Helper()
-	r := dev.Run(h.t, nil, append(args, "--address", h.Addresses.GRPC, "--http-address", h.Addresses.HTTP)...)
-	if r.Code != 0 {
-		h.t.Fatalf("%v: %+v", args, r)
-	}
-	return r.Out
 }
 
 // expect sends "METHOD /path" to /v2 and checks the status and parts of the body.

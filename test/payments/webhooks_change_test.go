@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package payments_test
 
 import (
@@ -12,7 +14,6 @@ import (
 )
 
 func TestAChangedWebhookKeepsItsSecretAndItsWaitingDeliveries(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		m := startMerchant(t, "--hub.tenants", "[greenbank, {id: bluebank, callbacks: {hosts: [127.0.0.1]}}]")
 		m.broken.Store(true)

@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package payments_test
 
 import (
@@ -194,7 +196,6 @@ func TestARecoveryBringsBackTheChangesOfWebhooks(t *testing.T) {
 }
 
 func TestWebhooksOutliveTheCompactionOfTheirRegister(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		d := &disaster{t: t, backups: t.TempDir()}
 		m := startMerchant(t, "--backup.store", d.backups)

@@ -1,3 +1,5 @@
+//go:build slow
+
 package payments_test
 
 import (
@@ -22,7 +24,6 @@ import (
 // The role connectors needs only Zeebe's protocol. The keys of the ams.* jobs derive from the payment, so each payment moves its amount
 // once, although its flow runs three times.
 func TestConnectorsOnARealZeebe(t *testing.T) {
-	testkit.Integration(t)
 	zeebe, err := oracle.Start(oracle.Program(dev.Root()))
 	if errors.Is(err, oracle.ErrAbsent) {
 		t.Skip(err)

@@ -1,3 +1,5 @@
+//go:build slow
+
 package phee_test
 
 import (
@@ -35,10 +37,7 @@ import (
 	"github.com/payhub/payhub/internal/testkit/ledgertest"
 )
 
-func TestMain(m *testing.M) {
-	testkit.SlowPackage()
-	goleak.VerifyTestMain(m)
-}
+func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 // corpus is where the published flows are, beside the repository.
 const corpus = "../../../shared/corpora/payment-hub-ee-flows"

@@ -37,7 +37,8 @@ func (b *Bug) Build(tree, dir string) (program string, err error) {
 	}
 	program = filepath.Join(dir, "sim.test")
 	overlayFile := filepath.Join(dir, "overlay.json")
-	command := exec.Command("go", "test", "-c", "-ldflags=-s -w", "-o", program, "-overlay", overlayFile, "./engine/internal/sim")
+	command := exec.Command("go", "test", "-c", "-tags=slow", "-ldflags=-s -w", "-o", program, "-overlay", overlayFile,
+		"./engine/internal/sim")
 	command.Dir = tree
 	if out, err := command.CombinedOutput(); err != nil {
 		return "", fmt.Errorf("the tree does not build with the patch: %w\n%s", err, out)

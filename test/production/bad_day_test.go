@@ -1,3 +1,5 @@
+//go:build slow
+
 package production
 
 import (
@@ -115,7 +117,6 @@ func (s *site) restoreLostData(steps procedure) (completeUntil time.Time) {
 // A node is killed, a node is frozen and PostgreSQL is stopped, in an order that the seed decides. Places have faults meanwhile.
 // All data folders are lost too, under traffic. The backup is from before the first payment, and lies in S3 with the archive.
 func TestABadDayOnThreeNodes(t *testing.T) {
-	testkit.Torture(t)
 	world, seed := badday.NewWorld(t), testkit.Seed(t)
 	world.KeepOneToken()
 	bucket, steps := startBucket(t), readProcedure(t)

@@ -1,3 +1,5 @@
+//go:build slow
+
 package production
 
 import (
@@ -25,7 +27,6 @@ type agedSite struct {
 
 // The last release writes the installation and takes its only backup. The seed orders the chores, and chooses their nodes.
 func TestRandomChoresEndInARestore(t *testing.T) {
-	testkit.Torture(t)
 	db := startPostgres(t)
 	s := &agedSite{site: newSite(t, 3), members: []int{0, 1, 2}, payments: map[string]string{}}
 	s.random, s.firstPort = rand.New(rand.NewPCG(uint64(testkit.Seed(t)), 0)), consecutivePorts(t, 5*portsPerNode)

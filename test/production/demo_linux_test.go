@@ -1,3 +1,5 @@
+//go:build slow
+
 package production
 
 import (
@@ -7,13 +9,10 @@ import (
 	"os"
 	"strings"
 	"testing"
-
-	"github.com/payhub/payhub/internal/testkit"
 )
 
 // 127.0.0.2 stands for a container's own interface, because a listener on 127.0.0.1 does not serve it either.
 func TestAPublishedPortReachesOnlyTheDemo(t *testing.T) {
-	testkit.Integration(t)
 	s, port := newSite(t, 1), consecutivePorts(t, 3)
 	const listen = "--http-listen 127.0.0.1:%d --grpc-listen 127.0.0.1:%d --management-listen 127.0.0.1:%d"
 	command := "payhub dev --publish " + fmt.Sprintf(listen, port, port+1, port+2)

@@ -1,3 +1,5 @@
+//go:build slow
+
 package production
 
 import (
@@ -8,7 +10,6 @@ import (
 	"testing"
 
 	"github.com/payhub/payhub/internal/payment/public"
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
@@ -42,7 +43,6 @@ func (s *site) expectAtEachNode(key, status string) {
 
 // Each node is killed in turn, so the payment's partition loses its leader wherever that is. So does that of the issued keys.
 func TestAWaitingEscrowIsReleasedOnceAfterAFailover(t *testing.T) {
-	testkit.Integration(t)
 	db := startPostgres(t)
 	s := initSite(t, 3, "--postgres '"+db.url()+"'")
 	must(t, db.exec(s.sh("", "cat schemas.sql")))

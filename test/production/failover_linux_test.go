@@ -1,3 +1,5 @@
+//go:build slow
+
 package production
 
 import (
@@ -94,7 +96,6 @@ func pooledConnection(t *testing.T, url string) *sql.Conn {
 
 // The hub exports to Kafka, so that the scripts of such an installation run too.
 func TestPaymentsGoOnAfterTheDatabasesMachineVanishes(t *testing.T) {
-	testkit.Torture(t)
 	kafka, err := kfake.NewCluster(kfake.NumBrokers(1))
 	must(t, err)
 	t.Cleanup(kafka.Close)

@@ -1,3 +1,5 @@
+//go:build slow
+
 package production
 
 import (
@@ -20,7 +22,6 @@ type chores struct {
 }
 
 func TestTheOperatingGuidesOnThreeMachines(t *testing.T) {
-	testkit.Integration(t)
 	c := &chores{hostedSite: initHostedSite(t, &wiretap{})}
 	c.start()
 	c.setUp()
@@ -28,13 +29,10 @@ func TestTheOperatingGuidesOnThreeMachines(t *testing.T) {
 		c.applySettings()
 		c.rotateAPIKey()
 	})
-	rotations := []func(){c.rotateCertificates, c.rotateGossipKey, c.rotateAuditKey}
-	for i, rotate := range rotations {
+	for _, rotate := range []func(){c.rotateCertificates, c.rotateGossipKey, c.rotateAuditKey} {
 		timed(t, "a rotation", rotate)
 		c.until(admin, "./verify-audit.sh", "complete")
-		if testkit.Torturing() || i == len(rotations)-1 { // The last restore crosses all of them.
-			timed(t, "the restore", c.restoreToTheSameBooks)
-		}
+		timed(t, "the restore", c.restoreToTheSameBooks)
 	}
 	c.underTraffic(c.backUp)
 	c.expectBooks()

@@ -1,3 +1,5 @@
+//go:build slow
+
 package production
 
 import (
@@ -171,7 +173,6 @@ func (s *hostedSite) failover() {
 }
 
 func TestThreeMachinesThroughAPartitionAndAFailover(t *testing.T) {
-	testkit.Integration(t)
 	var tap wiretap
 	s := initHostedSite(t, &tap)
 	timed(t, "start", s.start)

@@ -1,3 +1,5 @@
+//go:build slow
+
 package production
 
 import (
@@ -28,7 +30,6 @@ type helmSite struct {
 
 // The last release is installed, and takes the first backup. The first restore therefore crosses the upgrade and all rotations.
 func TestTheGuideForKubernetes(t *testing.T) {
-	testkit.Torture(t)
 	s := &helmSite{site: startKubernetes(t)}
 	s.cli, s.choreFlags = "payhub", ""
 	image := s.loadImages()

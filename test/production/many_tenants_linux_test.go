@@ -1,3 +1,5 @@
+//go:build slow
+
 package production
 
 import (
@@ -16,7 +18,6 @@ import (
 const idleSpan = time.Minute
 
 func TestANodeServesAThousandTenantsInOneGiB(t *testing.T) {
-	testkit.Torture(t)
 	for _, tenants := range []int{100, 1000} {
 		t.Run(fmt.Sprint("postgres/", tenants), func(t *testing.T) {
 			db := startPostgres(t)

@@ -1,3 +1,5 @@
+//go:build slow
+
 package production
 
 import (
@@ -140,7 +142,6 @@ func (s *site) expectPaidOnce(payments map[string]string) {
 
 // One node keeps its store and ledgers in files, which a backup lacks.
 func TestOneNodeIsRestoredWithItsFiles(t *testing.T) {
-	testkit.Integration(t)
 	s, steps := initSite(t, 1, ""), readProcedure(t)
 	s.start()
 	s.openAccounts()
@@ -174,7 +175,6 @@ func TestOneNodeIsRestoredWithItsFiles(t *testing.T) {
 
 // The standby is a copy of the primary's files from before the last payment.
 func TestTheStoreIsRefilledAfterAFailover(t *testing.T) {
-	testkit.Integration(t)
 	db, s := startPostgres(t), initSite(t, 1, "")
 	s.sh("", "echo \"PAYHUB_OPERATIONS_STORE='"+strings.ReplaceAll(db.url(), "$", "%24")+"'\" >>node-0/secrets.env")
 	s.start()

@@ -1,3 +1,5 @@
+//go:build slow
+
 package production
 
 import (
@@ -63,7 +65,6 @@ func (s *site) awaitExit(id int) {
 // Both versions serve the same payments for a while, and the new data format is raised with payments open. The site has turned a rule
 // off, so the changelog demands an edit. The leading command is killed once.
 func TestARollingUpgradeFromTheLastRelease(t *testing.T) {
-	testkit.Torture(t)
 	const pause = 12 * time.Second
 	world, guide := badday.NewWorld(t), readUpgradeGuide(t)
 	s, b := startInWorld(t, world, releasedBinary(t), "")

@@ -1,3 +1,5 @@
+//go:build slow
+
 package production
 
 import (
@@ -12,7 +14,6 @@ import (
 
 // The example's timer is replaced by one with four dates, and the node that has it is killed after the first.
 func TestAStandingOrderPaysEachDateOnceThroughAFailover(t *testing.T) {
-	testkit.Integration(t)
 	db := startPostgres(t)
 	s := initSite(t, 3, "--postgres '"+db.url()+"'")
 	must(t, db.exec(s.sh("", "cat schemas.sql")))

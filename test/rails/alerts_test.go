@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package rails
 
 import (
@@ -5,7 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 )
 
@@ -39,7 +40,6 @@ func TestTheDoctorReportsARailWhileItIsDownOrPaused(t *testing.T) {
 }
 
 func TestTheDoctorReportsALowFloat(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		_, rail := mpesaRail(t, 900, `, lowBalance: "960 KES"`)
 		startKenya(t, 100, rail, "").expectAt("/api/v1/doctor", "mpesa is below its lowBalance.")

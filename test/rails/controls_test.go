@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package rails
 
 import (
@@ -68,7 +70,6 @@ func TestTheNextRailIsTriedOnlyAfterARejectionOrNoSend(t *testing.T) {
 }
 
 func TestARailThatPaysAfterItsRejectionIsReported(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		h, _ := startRouted(t, "")
 		h.adapter.respond(rejected, rejected)
@@ -98,7 +99,6 @@ func decisionFile(t *testing.T, expression string) []string {
 }
 
 func TestADecisionPicksTheRails(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		const pick = `if amount = 1 then null else if amount = 2 then "second" else if amount = 3 then ["second", "acme"] else "nowhere"`
 		h, second := startRouted(t, ", decision: pick", decisionFile(t, pick)...)
@@ -114,7 +114,6 @@ func TestADecisionPicksTheRails(t *testing.T) {
 }
 
 func TestRulesAndADecisionMapWhatTheCustomerTyped(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		h := start(t, setup{
 			rail: `, references: {decision: pick, rules: [{match: '0(\d{9})', account: '27$1', partyIdType: MSISDN}]}`,
@@ -128,7 +127,6 @@ func TestRulesAndADecisionMapWhatTheCustomerTyped(t *testing.T) {
 }
 
 func TestAPaymentStopsForItsConfirmation(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		h := start(t, setup{
 			tenant: ", hooks: {payer: {fees: {decision: fees-and-limits}}}", args: []string{"--flows", dev.Root() + "/examples/fees-and-limits"},
@@ -170,7 +168,6 @@ func TestAPaymentStopsForItsConfirmation(t *testing.T) {
 }
 
 func TestOfFiftySimultaneousPaymentsOnlyThoseThatFitPass(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		h := start(t, setup{tenant: `, payerLimits: [{period: day, amount: "75", currency: USD}, {period: week, count: 10}]`})
 		h.adapter.respond(rejected, rejected)
@@ -198,7 +195,6 @@ func TestOfFiftySimultaneousPaymentsOnlyThoseThatFitPass(t *testing.T) {
 }
 
 func TestAFlowWithoutLegsCannotBypassTheLimits(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		h := start(t, setup{tenant: ", payerLimits: [{period: day, count: 1}], flows: {payment-transfer: local-transfer}"})
 		h.DeployRetiredFlows()
@@ -212,7 +208,6 @@ func TestAFlowWithoutLegsCannotBypassTheLimits(t *testing.T) {
 }
 
 func TestAPausedRailSendsNothing(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		h, second := startRouted(t, "")
 		h.onRail("pause", "acme")
@@ -238,7 +233,6 @@ func TestAPausedRailSendsNothing(t *testing.T) {
 }
 
 func TestPayoutsWaitForATopUpWithoutAnOperator(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		provider, rail := mpesaRail(t, 15, "")
 		h := startKenya(t, 100, rail, "")
@@ -261,7 +255,6 @@ func TestPayoutsWaitForATopUpWithoutAnOperator(t *testing.T) {
 }
 
 func TestPayoutsWaitForASlowRail(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		h := start(t, setup{rail: ", limits: {perSecond: 1}", tenant: ", times: {answerTime: 6s}"})
 		h.await(h.payOut("1"), "COMMITTED")
@@ -275,7 +268,6 @@ func TestPayoutsWaitForASlowRail(t *testing.T) {
 }
 
 func TestARailsChargeIsRecordedAndNotPosted(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		h := start(t, setup{})
 		h.adapter.respond(`{"state":"done","providerReference":"R-1","charge":{"amount":"0.25","currency":"USD"}}`, none)

@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package rails
 
 import (
@@ -14,7 +16,6 @@ import (
 
 // M-PESA's query has no amount, so the payment is credited before its callback shows one.
 func TestALateCallbackWithAnotherAmountReopensACollection(t *testing.T) {
-	testkit.Integration(t)
 	for decision, want := range map[string]struct{ state, books string }{
 		"done":     {"COMMITTED", "green-1 1000.00, loan-7 100.00"},
 		"rejected": {"ABORTED", "green-1 1000.00"},

@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package rails
 
 import (
@@ -60,7 +62,7 @@ func namedStaff(rows int) string {
 func TestEveryPayeeIsLookedUpOnce(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		rows := 150
-		if testkit.Torturing() {
+		if testkit.InSlowTier() {
 			rows = 10_000
 		}
 		const perSecond = 20

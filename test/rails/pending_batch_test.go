@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package rails
 
 import (
@@ -13,7 +15,6 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 )
 
@@ -30,11 +31,6 @@ func payCents(c v1Client, rows int, more string) string {
 }
 
 func TestAPayrollWaitsAtItsBankOvernight(t *testing.T) { payOvernight(t, 130) }
-
-func TestALargePayrollWaitsAtItsBankOvernight(t *testing.T) {
-	testkit.Torture(t)
-	payOvernight(t, 3000)
-}
 
 func payOvernight(t *testing.T, rows int) {
 	hubtest.Test(t, func(t *testing.T) {

@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package rails
 
 import (
@@ -84,14 +86,6 @@ func (h *hub) collectLoan(rail, phone string, shillings int) (transactionID stri
 		`"amount":{"amount":"%d","currency":"KES"}}`, phone, shillings)
 	a := h.Ask(http.MethodPost, "/channel/collection", body, asJSON, asGreenbank, "X-CorrelationID: "+h.nextID(), "X-Payment-Scheme: "+rail)
 	return h.accepted(a)
-}
-
-// expectAt waits until the response to a GET has all the parts.
-func (h *hub) expectAt(path string, parts ...string) {
-	h.t.Helper()
-	for _, part := range parts {
-		testkit.Contains(h.t, part, func() string { return h.Ask(http.MethodGet, path, "", asGreenbank).Body })
-	}
 }
 
 // find returns the id of the payment that has a provider's reference.
@@ -203,7 +197,6 @@ func TestAnMPESAReceiptIsCreditedOnceHoweverItArrives(t *testing.T) {
 }
 
 func TestMPESATakesNothingFromOutsideItsSources(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		_, rail := mpesaRail(t, 1000, ", sources: [192.0.2.0/24]")
 		h := startKenya(t, 10, rail, "")
@@ -218,7 +211,6 @@ func TestMPESATakesNothingFromOutsideItsSources(t *testing.T) {
 }
 
 func TestSuspenseIsAssignedOrReturnedOnce(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		provider, rail := mpesaRail(t, 0, loanRule)
 		h := startKenya(t, 0, rail, "", "--operations.fourEyes", "[refund]")
@@ -297,7 +289,6 @@ func TestMTN(t *testing.T) {
 }
 
 func TestARenamedMPESARailCreditsNoReceiptAgain(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		provider, rail := mpesaRail(t, 0, loanRule)
 		h := startKenya(t, 0, rail, "")

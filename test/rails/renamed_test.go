@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package rails
 
 import (
@@ -7,7 +9,6 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
@@ -77,7 +78,6 @@ func TestAnAdapterWithoutAnIssuerReportsNothing(t *testing.T) {
 }
 
 func TestTheDoctorReportsARemovedRailWithOpenPayments(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		h := start(t, setup{})
 		findings := func() string { return h.Ask(http.MethodGet, "/api/v1/doctor", "").Body }

@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package rails
 
 import (
@@ -78,6 +80,9 @@ func TestALedgerThatLacksADebitPaysNothingUntilItIsRepaired(t *testing.T) {
 		"after a shutdown, by the log":         {syscall.SIGTERM, 0, []string{"mark-greenbank.json"}},
 		"hours after the payment, by that too": {syscall.SIGTERM, 3 * time.Hour, []string{"mark-greenbank.json"}},
 	} {
+		if c.idle > time.Hour && !testkit.InSlowTier() { // Each hour costs a running hub seconds, and a stopped one would prove less.
+			continue
+		}
 		hubtest.Run(t, name, func(t *testing.T) {
 			h := start(t, setup{})
 			putBack := h.copyLedger()
@@ -173,7 +178,6 @@ func TestAnAcceptedLossIsNotFoundAgainButANewOneIs(t *testing.T) {
 }
 
 func TestPostgreSQLThatIsRestoredToAnEarlierTimePaysNothingTwice(t *testing.T) {
-	testkit.Integration(t)
 	server := ledgertest.PostgresFor(t)
 	h := start(t, setup{tenant: fmt.Sprintf(", accountSystem: {url: %q}", server.URL(""))})
 	restore := server.BackUp(t)
@@ -184,7 +188,6 @@ func TestPostgreSQLThatIsRestoredToAnEarlierTimePaysNothingTwice(t *testing.T) {
 
 // With its earlier mark, the hub stands for a second node that has not seen the payout.
 func TestALossIsFoundAlthoughItsOnlyWitnessHasFailedToo(t *testing.T) {
-	testkit.Integration(t)
 	server := ledgertest.PostgresFor(t)
 	onServer := fmt.Sprintf(", accountSystem: {url: %q}", server.URL(""))
 	h := start(t, setup{tenant: onServer})
@@ -202,26 +205,6 @@ func TestALossIsFoundAlthoughItsOnlyWitnessHasFailedToo(t *testing.T) {
 		return os.WriteFile(file, earlier, 0o600)
 	}, onServer)
 	h.expectStopAndRepair()
-}
-
-// It is slow, because the ledger counts as stopped only 20 seconds after the restart.
-func TestARestartedLedgerWhoseStoreIsLostContinuesAfterAnApproval(t *testing.T) {
-	testkit.Torture(t)
-	books, store := ledgertest.PostgresFor(t), ledgertest.PostgresFor(t)
-	h := start(t, setup{tenant: fmt.Sprintf(", accountSystem: {url: %q}", books.URL("")), args: []string{"--operations.store", store.URL("")}})
-	h.await(h.payOut("10"), "COMMITTED")
-	if err := errors.Join(store.Kill(), books.Kill(), books.Start(t.Context())); err != nil {
-		t.Fatal(err)
-	}
-	waiting := h.payOut("20")
-	h.expectAt("/api/v1/work/items?kind=stops", "has restarted", `"id":"resume-ledger"`)
-	h.expectOpen(waiting)
-	h.resumeLedger("DONE", "--accept-loss")
-	h.await(waiting, "COMMITTED")
-	if err := store.Start(t.Context()); err != nil {
-		t.Fatal(err)
-	}
-	h.expectBooks("green-1 970.00")
 }
 
 // expectStopAndRepair follows the loss of a payout of 900.

@@ -15,10 +15,7 @@ import (
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
-func TestMain(m *testing.M) {
-	testkit.SlowPackage()
-	dev.Main(m)
-}
+func TestMain(m *testing.M) { dev.Main(m) }
 
 const (
 	wallet      = "254708374149"

@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package rails
 
 import (
@@ -11,18 +13,12 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/connectors/rail"
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 )
 
 const isInDoubt, isReserved = `"state":"IN_DOUBT"`, `"state":"RESERVED"`
 
 func TestAPayrollIsOneSubmission(t *testing.T) { submitPayroll(t, 110) }
-
-func TestALargePayrollIsOneSubmission(t *testing.T) {
-	testkit.Torture(t)
-	submitPayroll(t, 3000)
-}
 
 func submitPayroll(t *testing.T, rows int) {
 	hubtest.Test(t, func(t *testing.T) {
@@ -102,9 +98,6 @@ func TestAnUnknownOutcomeHoldsAllMembersForOneDecision(t *testing.T) {
 		"resend": {[]int{2, 2}, "green-1 998.00"}, "received": {[]int{2}, "green-1 1000.00 (held 2.00)"},
 	} {
 		hubtest.Run(t, decision, func(t *testing.T) {
-			if decision != "resend" {
-				testkit.Torture(t)
-			}
 			b := startFileBank(t, "", "", "--operations.fourEyes", "refund")
 			b.bank.respond(lost, none)
 			first, _ := b.pay(), b.pay()
@@ -213,9 +206,6 @@ func TestARestoreSubmitsNothingAgainByItself(t *testing.T) {
 		"the sealing is lost": {false, true}, "the sending is lost": {true, true}, "nothing is lost": {false, false},
 	} {
 		hubtest.Run(t, name, func(t *testing.T) {
-			if c.backupAfterSeal || !c.isSent {
-				testkit.Torture(t)
-			}
 			backups := t.TempDir()
 			b := startFileBank(t, `"dropsDuplicates":true`, "", "--backup.store", backups)
 			b.bank.respond(bankNotReady, lost)

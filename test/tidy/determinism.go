@@ -17,7 +17,7 @@ var (
 )
 
 // checkDeterminism rejects tests that take a seed from the clock, or that fail when something takes too long in real time.
-// test/chaos may bound time, because only `make torture` runs it.
+// test/chaos may bound time, because only the slow tier runs it.
 func checkDeterminism(h *House) (found []Offence) {
 	for _, f := range h.Tests {
 		mayBoundTime := within(f.Path, "test/chaos") ||

@@ -1,3 +1,5 @@
+//go:build tidy
+
 package tidy
 
 import (

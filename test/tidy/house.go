@@ -107,6 +107,7 @@ func Rules() []Rule {
 		{"namespaces", checkNamespaces},
 		{"figures", checkFigures},
 		{"examples", checkExamples},
+		{"slow-parts", checkSlowParts},
 		{"dependencies", checkDependencies},
 	}
 }

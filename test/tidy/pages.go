@@ -42,7 +42,8 @@ func checkGeneratedPages(h *House) (found []Offence) {
 		if want, err := generate(h); err != nil {
 			found = append(found, Offence{Where: page, Name: page, What: err.Error()})
 		} else if h.read(page) != want {
-			found = append(found, Offence{Where: page, Name: page, What: "is out of date: run go test ./test/tidy -run TestHouse -update"})
+			const what = "is out of date: run go test -tags tidy ./test/tidy -run TestHouse -update"
+			found = append(found, Offence{Where: page, Name: page, What: what})
 		}
 	}
 	return found

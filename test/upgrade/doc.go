@@ -1,11 +1,11 @@
 // Package upgrade tests that data written by each release opens in this build, and that all work in it finishes. It also replays the
-// requests that the last release has served, and compares the responses, callbacks and events. `make torture` replays those of each.
+// requests that the last release has served, and compares the responses, callbacks and events. The slow tier replays those of each.
 //
 // PAYHUB_BIN names the program to test; without it one is built. The data is testdata/formatN.tar.gz, one archive for
 // each released data format. The responses are in testdata/responses, and the ids and hashes of every
 // entrance in testdata/entrances. To record them for a release:
 //
-//	go test ./test/upgrade -release /path/to/the/released/payhub
+//	go test -tags slow ./test/upgrade -release /path/to/the/released/payhub
 //
 // testdata/stranded5.tar.gz has the money that a03b6996 could not put right. The flag -stranded-by records it.
 // testdata/mishaps6.tar.gz has the corrections, debts and mistakes that a52903fe has stored. The flag -mishaps-by records it.
@@ -32,7 +32,7 @@
 //   - stored data, audit streams, backups and the log's archive: `test/upgrade/testdata/formatN.tar.gz`; `test/upgrade`
 //   - running payments without legs finish; a tenant that relies on a retired flow must bind it:
 //     `test/upgrade/testdata/without-legs8.tar.gz`, which only d9c5d79a can record; `TestHubsThatPaidWithoutLegs`
-//   - a cluster on format 7 is upgraded as a whole: `test/upgrade/testdata/cluster7.tar.gz`; `go test ./test/upgrade -run Cluster`.
+//   - a cluster on format 7 is upgraded as a whole: `test/upgrade/testdata/cluster7.tar.gz`; `TestAClusterOfFormat7`.
 //     With `-cluster-release` and the binary of ef0a629c, it also tests the rollback
 //
 // A recorded response keeps its status, the type of each field, and values such as states, codes and amounts. Added fields pass. The
@@ -47,7 +47,7 @@
 // `dev.Start` runs what users get. A test of a flow without legs (docs/compatibility/payment-hub-ee.md) deploys and binds it, as a site
 // does. `dev.StartWithoutLegs` does so with the models in `internal/testkit/retiredflows`, which earlier releases had built in.
 //
-//   - `local-transfer`, its copies, and late postings: `test/payments`, `hub/internal/orders/inbox/scenarios`
+//   - `local-transfer`, its copies, and late postings: `test/payments`, `hub/internal/orders/scenarios`
 //   - `mojaloop-transfer`, `mojaloop-incoming-transfer`: `test/mojaloop`
 //   - `mobile-*`: `test/mobile`
 //   - Payment Hub EE's: `test/phee`

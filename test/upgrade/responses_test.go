@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package upgrade
 
 import (
@@ -55,10 +57,10 @@ func testScript(t *testing.T, s script) {
 	binary := executable.Path(t)
 	differences := regexp.MustCompile("^(" + strings.Join(linesOf(t, "testdata/responses/differences.txt"), "|") + ")$")
 	for i, format := range s.formats {
+		if i < len(s.formats)-1 && !testkit.InSlowTier() { // The promise is to the programs of the last release.
+			continue
+		}
 		t.Run(fmt.Sprint("format ", format), func(t *testing.T) {
-			if i < len(s.formats)-1 { // The promise is to the programs of the last release.
-				testkit.Torture(t)
-			}
 			t.Parallel()
 			c := s.start(t, binary, format)
 			for _, e := range readResponses(t, fmt.Sprintf(s.recording, format)) {

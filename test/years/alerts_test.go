@@ -1,3 +1,5 @@
+//go:build slow
+
 package years
 
 import (
@@ -5,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/alerttest"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
@@ -39,7 +40,6 @@ func (p *scraper) expectAfter(d time.Duration, alerts ...string) {
 
 // A restored hub responds with 503 until its recovery.
 func TestAFailingAPIAlertsOnlyDuringItsOutage(t *testing.T) {
-	testkit.Torture(t)
 	hubtest.Test(t, func(t *testing.T) {
 		s := newSite(t, "")
 		s.open()
@@ -68,7 +68,6 @@ func TestAFailingAPIAlertsOnlyDuringItsOutage(t *testing.T) {
 }
 
 func TestAFullStoreAlerts(t *testing.T) {
-	testkit.Torture(t)
 	t.Setenv("AWS_ACCESS_KEY_ID", "id")
 	t.Setenv("AWS_SECRET_ACCESS_KEY", "secret")
 	hubtest.Test(t, func(t *testing.T) {

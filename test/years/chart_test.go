@@ -1,3 +1,5 @@
+//go:build slow
+
 package years
 
 import (
@@ -13,7 +15,6 @@ import (
 
 	"github.com/goccy/go-yaml"
 
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
@@ -43,7 +44,6 @@ func (s *site) restoreJobs() (commands []string) {
 }
 
 func TestTheJobsOfTheChartRestoreAHub(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		s := newSite(t, "")
 		s.open()

@@ -1,3 +1,5 @@
+//go:build slow
+
 package years
 
 import (
@@ -9,7 +11,6 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/engine/backup"
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 )
 
@@ -21,7 +22,6 @@ func (s *site) newestPart() string {
 }
 
 func TestAHubWithADamagedStore(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		s := newSite(t, "")
 		s.open()
@@ -63,7 +63,6 @@ func TestAHubWithADamagedStore(t *testing.T) {
 }
 
 func TestABucketThatRejectsOneFileOfEachBackup(t *testing.T) {
-	testkit.Integration(t)
 	t.Setenv("AWS_ACCESS_KEY_ID", "id")
 	t.Setenv("AWS_SECRET_ACCESS_KEY", "secret")
 	hubtest.Test(t, func(t *testing.T) {

@@ -1,3 +1,5 @@
+//go:build slow
+
 package years
 
 import (
@@ -9,7 +11,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 )
 
@@ -35,7 +36,6 @@ func (s *site) startDrill() {
 }
 
 func TestADrillReachesNothing(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		s := newSite(t, "")
 		s.open()

@@ -1,3 +1,5 @@
+//go:build slow
+
 package years
 
 import (
@@ -14,7 +16,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
@@ -36,7 +37,6 @@ var examples = []example{
 }
 
 func TestTheExamplesRunOnTheHubOfInit(t *testing.T) {
-	testkit.Integration(t)
 	for _, e := range examples {
 		hubtest.Run(t, e.folder, func(t *testing.T) {
 			s, outside := newSite(t, ""), &providers{results: map[string]string{}}

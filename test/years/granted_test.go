@@ -1,3 +1,5 @@
+//go:build slow
+
 package years
 
 import (
@@ -6,12 +8,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 )
 
 func TestATenantStartsItsGrantedProcessOnceForAKey(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		const model = "testdata/bonus/bonus.bpmn"
 		s := newSite(t, "")

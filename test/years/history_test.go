@@ -1,3 +1,5 @@
+//go:build slow
+
 package years
 
 import (
@@ -44,7 +46,6 @@ func (s *site) history() string {
 }
 
 func TestARestoreKeepsHistory(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		var delivered lockedBuffer
 		receiver := hubtest.NewServer(t, http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { io.Copy(&delivered, r.Body) }))

@@ -1,3 +1,5 @@
+//go:build slow
+
 package years
 
 import (
@@ -10,7 +12,6 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/engine/backup"
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 )
 
@@ -56,7 +57,6 @@ func (s *site) expectChains() {
 }
 
 func TestAHubWhoseBackupsShareFiles(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		s := newSite(t, "")
 		settings, err := os.ReadFile(s.path("node-0/payhub.yaml"))

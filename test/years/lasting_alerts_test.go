@@ -1,3 +1,5 @@
+//go:build slow
+
 package years
 
 import (
@@ -11,7 +13,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/alerttest"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
@@ -32,7 +33,6 @@ func (s *site) expectIfItLasts(alerts ...string) {
 }
 
 func TestANeglectedHubAlerts(t *testing.T) {
-	testkit.Torture(t)
 	hubtest.Test(t, func(t *testing.T) {
 		s := newSite(t, "")
 		s.start()
@@ -52,7 +52,6 @@ func TestANeglectedHubAlerts(t *testing.T) {
 }
 
 func TestARailThatIsDownOrPausedAlerts(t *testing.T) {
-	testkit.Torture(t)
 	hubtest.Test(t, func(t *testing.T) {
 		s := newSite(t, "")
 		rails := fmt.Sprintf("rails: [{id: failing, kind: http, url: %q}]", startWatchedServer(t).address)
@@ -77,7 +76,6 @@ func TestARailThatIsDownOrPausedAlerts(t *testing.T) {
 }
 
 func TestALedgerThatWasSetBackAlerts(t *testing.T) {
-	testkit.Torture(t)
 	hubtest.Test(t, func(t *testing.T) {
 		s := newSite(t, "")
 		s.open()

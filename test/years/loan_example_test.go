@@ -1,3 +1,5 @@
+//go:build slow
+
 package years
 
 import (
@@ -32,7 +34,6 @@ func withSchedule(fineract *fineractdouble.Server) http.HandlerFunc {
 }
 
 func TestTheLoanExampleRunsOnTheHubOfInit(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		const example = "../../examples/loan-and-savings"
 		fineract := fineractdouble.New(fineractdouble.Options{Tenants: []string{"default"}, User: "mifos", Password: "password"})

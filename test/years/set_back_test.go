@@ -1,3 +1,5 @@
+//go:build slow
+
 package years
 
 import (
@@ -7,7 +9,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 )
 
@@ -59,7 +60,6 @@ func (s *site) expectStop() {
 }
 
 func TestAnEmptyClusterPaysNothingBesideUsedStores(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		s := newSite(t, "")
 		s.open()
@@ -84,7 +84,6 @@ func TestAnEmptyClusterPaysNothingBesideUsedStores(t *testing.T) {
 }
 
 func TestAnEngineThatWasSetBackIsRestoredToTheSameBooks(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		s := newSite(t, "")
 		s.open()
@@ -109,7 +108,6 @@ func TestAnEngineThatWasSetBackIsRestoredToTheSameBooks(t *testing.T) {
 }
 
 func TestAnApprovedActionAcceptsAnEngineThatWasSetBack(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		s := newSite(t, "")
 		s.open()
@@ -138,7 +136,6 @@ func TestAnApprovedActionAcceptsAnEngineThatWasSetBack(t *testing.T) {
 }
 
 func TestAStoreThatIsDownAtTheStartIsComparedLater(t *testing.T) {
-	testkit.Integration(t)
 	t.Setenv("AWS_ACCESS_KEY_ID", "id")
 	t.Setenv("AWS_SECRET_ACCESS_KEY", "secret")
 	hubtest.Test(t, func(t *testing.T) {

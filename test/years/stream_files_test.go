@@ -1,3 +1,5 @@
+//go:build slow
+
 package years
 
 import (
@@ -5,12 +7,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 )
 
 func TestTheDoctorFindsALostVolumeOfTheAuditStream(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		s := newSite(t, "")
 		s.open()

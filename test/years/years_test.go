@@ -1,3 +1,5 @@
+//go:build slow
+
 package years
 
 import (
@@ -14,7 +16,6 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/internal/platform/periodic"
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
@@ -31,7 +32,6 @@ func (s *site) segments() (names []string) {
 }
 
 func TestAnAgedHub(t *testing.T) {
-	testkit.Torture(t)
 	hubtest.Test(t, func(t *testing.T) {
 		s := newSite(t, "")
 		s.open()
@@ -64,7 +64,6 @@ func TestAnAgedHub(t *testing.T) {
 }
 
 func TestAGrownHub(t *testing.T) {
-	testkit.Torture(t)
 	hubtest.Test(t, func(t *testing.T) {
 		s := newSite(t, "")
 		s.flags = []string{"--engine.initialContactPoints", "[" + gossipAddress + "]"} // Only a cluster can grow.
@@ -117,7 +116,6 @@ const recordedRail = "rails: [{id: bank, kind: iso20022, portal: true, pgp: {sig
 var actionRow = regexp.MustCompile(`(?m)^` + uuid.String())
 
 func TestAnUpgradedHub(t *testing.T) {
-	testkit.Integration(t)
 	release := t.TempDir()
 	packed := filepath.Join(dev.Root(), "test/upgrade/testdata/format5.tar.gz")
 	if out, err := exec.Command("tar", "-xzf", packed, "-C", release, "./bank", "./archive").CombinedOutput(); err != nil {
@@ -150,7 +148,6 @@ func TestAnUpgradedHub(t *testing.T) {
 }
 
 func TestAHinderedHub(t *testing.T) {
-	testkit.Torture(t)
 	t.Setenv("AWS_ACCESS_KEY_ID", "id")
 	t.Setenv("AWS_SECRET_ACCESS_KEY", "secret")
 	hubtest.Test(t, func(t *testing.T) {
@@ -189,7 +186,6 @@ func TestAHinderedHub(t *testing.T) {
 
 // Each job that writes to the backup store has work, and is stopped in the middle of it.
 func TestInterruptedJobs(t *testing.T) {
-	testkit.Torture(t)
 	t.Setenv("AWS_ACCESS_KEY_ID", "id")
 	t.Setenv("AWS_SECRET_ACCESS_KEY", "secret")
 	hubtest.Test(t, func(t *testing.T) {
@@ -233,7 +229,6 @@ func (s *site) fillRange() {
 
 // Each rail has jobs of its own, so one that never responds holds up no other.
 func TestTheJobsOfRails(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		hanging := hubtest.NewServer(t, http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() }))
 		s, failing := newSite(t, ""), startWatchedServer(t)
@@ -250,7 +245,6 @@ func TestTheJobsOfRails(t *testing.T) {
 }
 
 func TestAReplayRefusesTheStoreOfARunningHub(t *testing.T) {
-	testkit.Integration(t)
 	hubtest.Test(t, func(t *testing.T) {
 		s := newSite(t, "")
 		s.open()

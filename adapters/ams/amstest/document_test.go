@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package amstest_test
 
 import (
@@ -48,7 +50,7 @@ func TestThePageOfTheMatrixIsTrue(t *testing.T) {
 		t.Fatal(err)
 	}
 	if string(got) != want {
-		t.Errorf("CONFORMANCE.md is not what the kit finds: go test ./adapters/ams/amstest -run Matrix -update\n%s", want)
+		t.Errorf("CONFORMANCE.md is not what the kit finds: go test -tags slow ./adapters/ams/amstest -run Matrix -update\n%s", want)
 	}
 }
 
@@ -61,7 +63,7 @@ The ledger runs on SQLite, and the others against simulators.
 
 The kit has %d rules, and %d payment failures that each run under %d faults.
 
-`, "`go test ./adapters/ams/amstest -run Matrix -update`", len(amstest.Rules()), len(amstest.Matrix()), len(amstest.Columns()))
+`, "`go test -tags slow ./adapters/ams/amstest -run Matrix -update`", len(amstest.Rules()), len(amstest.Matrix()), len(amstest.Columns()))
 	var rules []amstest.Rule
 	for _, row := range amstest.Matrix() {
 		rules = append(rules, row.Rules()...)

@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package ledger_test
 
 import (
@@ -9,11 +11,8 @@ import (
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/ledger"
 	"github.com/payhub/payhub/internal/payment/admitted"
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/ledgertest"
 )
-
-func alias(n int) ams.PartyID { return ams.PartyID{Type: "MSISDN", Identifier: fmt.Sprint(`"27\`, n)} }
 
 func accountOf(n int) ams.Account { return ams.Account(fmt.Sprint("account-", n)) }
 
@@ -38,7 +37,6 @@ func withAccounts(t *testing.T, accounts int) (books *ledger.Ledger, address str
 }
 
 func TestConcurrentLookupsGetTheirOwnPartiesOnPostgreSQL(t *testing.T) {
-	testkit.Integration(t)
 	const known = 20
 	books, _ := withAccounts(t, known)
 	var callers sync.WaitGroup
@@ -61,7 +59,6 @@ func TestConcurrentLookupsGetTheirOwnPartiesOnPostgreSQL(t *testing.T) {
 }
 
 func TestAQuoteReusesOnlyTheLookupOfItsOwnCall(t *testing.T) {
-	testkit.Integration(t)
 	books, _ := withAccounts(t, 2)
 	sameCall := admitted.WithCall(t.Context(), &admitted.Call{})
 	if err := books.LookupParty(sameCall, alias(0)).Err(); err != nil {
@@ -87,7 +84,6 @@ func TestAQuoteReusesOnlyTheLookupOfItsOwnCall(t *testing.T) {
 
 // A connection keeps the plans that it made while the tables were small, so one that scans a table makes each posting slower with age.
 func TestAPostingReadsOnlyItsOwnRowsOnPostgreSQL(t *testing.T) {
-	testkit.Integration(t)
 	_, address := withAccounts(t, 1)
 	db, err := sql.Open("pgx", address)
 	if err != nil {

@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package ledger_test
 
 import (
@@ -27,7 +29,6 @@ func cancelWaits(t *testing.T, server *ledgertest.Postgres) (stop func()) {
 }
 
 func TestAFailoverOfPostgreSQLLosesNoPostingThatWasReported(t *testing.T) {
-	testkit.Integration(t)
 	t.Parallel()
 	ctx, primary := t.Context(), ledgertest.PostgresFor(t)
 	standby := primary.StandbyFor(t)

@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package ledger_test
 
 import (
@@ -6,7 +8,6 @@ import (
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/ledger"
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/ledgertest"
 	"github.com/payhub/payhub/internal/testkit/pgcount"
 )
@@ -14,7 +15,6 @@ import (
 // An operation that has declared its reads costs one read and one commit, and shares both with its batch. Any other makes its whole
 // batch query row by row.
 func TestEachOperationTakesTwoRoundTripsOnPostgreSQL(t *testing.T) {
-	testkit.Integration(t)
 	ctx, proxy := t.Context(), pgcount.Start(t, ledgertest.PostgresFor(t).URL(""))
 	books, err := ledger.Open(ctx, ledger.Options{Path: proxy.URL})
 	if err != nil {

@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package ledger_test
 
 import (
@@ -10,12 +12,10 @@ import (
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/ledger"
 	"github.com/payhub/payhub/internal/platform/pglock"
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/ledgertest"
 )
 
 func TestBooksOpenWhilePostgreSQLIsDown(t *testing.T) {
-	testkit.Integration(t)
 	server := ledgertest.PostgresFor(t)
 	earlier, address := sharedBooks(t, server)
 	must(t, server.Kill())
@@ -42,7 +42,6 @@ func TestBooksOpenWhilePostgreSQLIsDown(t *testing.T) {
 }
 
 func TestAWrongPostgreSQLAddressIsNoOutage(t *testing.T) {
-	testkit.Integration(t)
 	server := ledgertest.PostgresFor(t)
 	for wrong, address := range map[string]string{
 		"schema":   server.URL("missing"),
@@ -59,7 +58,6 @@ func TestAWrongPostgreSQLAddressIsNoOutage(t *testing.T) {
 }
 
 func TestANodeThatFreezesInAMigrationLosesItsLockOnPostgreSQL(t *testing.T) {
-	testkit.Integration(t)
 	address, err := ledgertest.PostgresFor(t).Schema(t.Context())
 	must(t, err)
 	proxy := newFreezer(t, address)

@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package ledger_test
 
 import (
@@ -43,12 +45,7 @@ func releasedBooks(t *testing.T, address string) {
 	must(t, err)
 }
 
-func hasAlice(t *testing.T, books *ledger.Ledger) bool {
-	return books.Balance(t.Context(), "alice").Kind() == ams.KindDone
-}
-
 func TestEachTenantHasItsOwnBooksBehindPgBouncer(t *testing.T) {
-	testkit.Integration(t)
 	t.Parallel()
 	server := ledgertest.PostgresFor(t)
 	for _, parameter := range []string{"", dropsSchema} {
@@ -71,7 +68,6 @@ func TestEachTenantHasItsOwnBooksBehindPgBouncer(t *testing.T) {
 }
 
 func TestBooksThatPgBouncerPutIntoTheDefaultSchemaServeOneTenant(t *testing.T) {
-	testkit.Integration(t)
 	t.Parallel()
 	server := ledgertest.PostgresFor(t)
 	pooled, moved := server.PgBouncerFor(t, dropsSchema), newSchema(t, server)
@@ -96,7 +92,6 @@ func TestBooksThatPgBouncerPutIntoTheDefaultSchemaServeOneTenant(t *testing.T) {
 }
 
 func TestBooksOnPostgreSQLBelongToOneTenant(t *testing.T) {
-	testkit.Integration(t)
 	t.Parallel()
 	server := ledgertest.PostgresFor(t)
 	address, released := newSchema(t, server), newSchema(t, server)
@@ -128,7 +123,6 @@ func TestBooksOnPostgreSQLBelongToOneTenant(t *testing.T) {
 }
 
 func TestIdleLedgersHoldNoConnectionToPostgreSQL(t *testing.T) {
-	testkit.Integration(t)
 	t.Parallel()
 	server := ledgertest.PostgresFor(t)
 	db, err := sql.Open("pgx", server.URL(""))

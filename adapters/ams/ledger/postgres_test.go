@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package ledger_test
 
 import (
@@ -8,20 +10,17 @@ import (
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/ledger"
-	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/ledgertest"
 )
 
 func TestTheReferenceLedgerKeepsTheContractOnPostgreSQL(t *testing.T) {
-	testkit.Integration(t)
 	server := ledgertest.PostgresFor(t)
 	testkit.Checks(t, 15) // each history is a schema of its own; the file has them all
 	keepsTheContract(t, server.New)
 }
 
 func TestNothingAcknowledgedIsLostOnPostgreSQLWhenTheProcessIsKilled(t *testing.T) {
-	testkit.Integration(t)
 	address, err := ledgertest.PostgresFor(t).Schema(t.Context())
 	if err != nil {
 		t.Fatal(err)
@@ -29,11 +28,8 @@ func TestNothingAcknowledgedIsLostOnPostgreSQLWhenTheProcessIsKilled(t *testing.
 	killAgainAndAgain(t, address)
 }
 
-func usd(cents int64) money.Amount { return money.Amount{Minor: cents, Currency: "USD"} }
-
 // Two nodes that have the same books open overdraw nothing and do nothing twice.
 func TestTwoNodesShareBooksOnPostgreSQL(t *testing.T) {
-	testkit.Integration(t)
 	address, err := ledgertest.PostgresFor(t).Schema(t.Context())
 	if err != nil {
 		t.Fatal(err)
@@ -82,7 +78,6 @@ func TestTwoNodesShareBooksOnPostgreSQL(t *testing.T) {
 
 // A server that drops every connection, as one that fails over does, is gone on with; what was unknown is repeated.
 func TestBooksOnPostgreSQLOutliveTheirConnections(t *testing.T) {
-	testkit.Integration(t)
 	server := ledgertest.PostgresFor(t)
 	address, err := server.Schema(t.Context())
 	if err != nil {
@@ -124,7 +119,6 @@ func TestBooksOnPostgreSQLOutliveTheirConnections(t *testing.T) {
 }
 
 func TestNodesStartTogetherOnANewPostgreSQLLedger(t *testing.T) {
-	testkit.Integration(t)
 	server := ledgertest.PostgresFor(t)
 	for range 3 {
 		address, err := server.Schema(t.Context())

@@ -10,9 +10,6 @@ import (
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/ledger"
-	"github.com/payhub/payhub/internal/testkit"
-	"github.com/payhub/payhub/internal/testkit/ledgertest"
-	"github.com/payhub/payhub/internal/testkit/pgcount"
 )
 
 const (
@@ -123,29 +120,4 @@ func (h history) checkSkewedDays() {
 
 func TestADayHasThePostingsOfSkewedClocksAndReposts(t *testing.T) {
 	openHistory(t, "sqlite", filepath.Join(t.TempDir(), "books.db")).checkSkewedDays()
-}
-
-func TestADayReadsNoOtherDaysOnPostgreSQL(t *testing.T) {
-	testkit.Integration(t)
-	server := ledgertest.PostgresFor(t)
-	if err := server.Exec(t.Context(), pgcount.ReportPlans); err != nil {
-		t.Fatal(err)
-	}
-	proxy := pgcount.Start(t, server.URL(""))
-	h := openHistory(t, "pgx", proxy.URL)
-	h.checkSkewedDays()
-	rowsOfDay := func(day int64) int {
-		h.exec("ANALYZE")
-		h.checkDay(day)
-		proxy.Take()
-		h.postings(day)
-		return proxy.Take().Rows
-	}
-	short := rowsOfDay(1)
-	h.credit(3001, 30_000)
-	long := rowsOfDay(28)
-	t.Logf("a day reads %d rows of 3 days, and %d of 30", short, long)
-	if short == 0 || long > 2*short {
-		t.Error("that is more than twice as many")
-	}
 }

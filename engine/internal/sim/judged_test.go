@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package sim_test
 
 import (
@@ -22,7 +24,7 @@ func judged(seed uint64, size int, log func(string)) (sim.Report, *check.Judge, 
 	const duration = 30_000
 	var users *workload.Users
 	judge := check.NewJudge(check.Options{
-		Seed: seed, Replay: fmt.Sprintf("go test ./engine/internal/sim -run TestJudgedSeed -judged-seed %d", seed),
+		Seed: seed, Replay: fmt.Sprintf("go test -tags slow ./engine/internal/sim -run TestJudgedSeed -judged-seed %d", seed),
 		Books: func() check.Books { return users.Books() },
 	})
 	users = workload.New(workload.Draw(rand.New(rand.NewPCG(seed, 0x5bd1e995)), size, duration), judge)

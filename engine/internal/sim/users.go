@@ -13,7 +13,7 @@ const tasksPerSecond = 40
 
 // Replay is the command that repeats the run of a seed.
 func Replay(seed uint64) string {
-	return fmt.Sprintf("go test ./engine/internal/sim -run TestSeed -seed %d", seed)
+	return fmt.Sprintf("go test -tags slow ./engine/internal/sim -run TestSeed -seed %d", seed)
 }
 
 // Plan is the usual workload of the Options' seed.

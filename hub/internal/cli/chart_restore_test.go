@@ -1,3 +1,5 @@
+//go:build slow
+
 package cli
 
 import (
@@ -10,8 +12,6 @@ import (
 	"testing"
 
 	"github.com/goccy/go-yaml"
-
-	"github.com/payhub/payhub/internal/testkit"
 )
 
 // podSpec has the placement and the mounts of a pod.
@@ -65,7 +65,6 @@ func (job podSpec) expectOrder(t *testing.T, node int, isPlaceholder bool) {
 
 // test/years runs the commands of these Jobs.
 func TestTheChartRestoresWithTheValuesOfInit(t *testing.T) {
-	testkit.Integration(t)
 	digest := "sha256:" + strings.Repeat("0", 64)
 	dir := initInto(t, initDatabase+" --target helm --image payhub:1@"+digest+" --backups s3://backups?region=eu-west-1")
 	const further = "\nrestore: {enabled: true, replayFlags: [--accept-loss]}\nnodeSelector: {pool: a}\ntolerations: [{operator: Exists}]"

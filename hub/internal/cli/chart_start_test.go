@@ -1,3 +1,5 @@
+//go:build slow
+
 package cli
 
 import (
@@ -23,7 +25,6 @@ const outsideValues = `{"replicas":1,"keys":{"bank":"bank-tls"},
 // A node starts with the rendered configuration and environment. Its paths are moved below a temporary folder that holds only
 // the pod's mounts, and its addresses to free loopback ports.
 func TestANodeStartsWithTheChartsConfiguration(t *testing.T) {
-	testkit.Integration(t)
 	pod, configuration := renderOutside(t)
 	root, ports := t.TempDir(), map[string]string{}
 	local := func(text string) string {

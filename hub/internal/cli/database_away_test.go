@@ -1,14 +1,12 @@
+//go:build integration || slow
+
 package cli
 
 import (
-	"fmt"
-	"net/http"
 	"net/url"
-	"strings"
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/ledgertest"
 	"github.com/payhub/payhub/test/chaos/network"
 )
@@ -16,7 +14,6 @@ import (
 // The PostgreSQL server of the operations store gets slow, is stopped and started, and has a full disk. Payments go on each time; health
 // and console say what is wrong and what to do; afterwards the lists have every payment.
 func TestPaymentsGoOnWithoutTheDatabase(t *testing.T) {
-	testkit.Integration(t)
 	server := ledgertest.PostgresFor(t)
 	direct, err := server.Schema(t.Context())
 	if err != nil {
@@ -75,33 +72,4 @@ func TestPaymentsGoOnWithoutTheDatabase(t *testing.T) {
 		}
 		n.listed(t, paid)
 	}
-}
-
-// listed waits until the lists have all payments as committed.
-func (n *liveNode) listed(t *testing.T, paid []string) {
-	t.Helper()
-	for _, id := range paid {
-		n.becomes(t, id, "COMMITTED")
-	}
-}
-
-// says waits until health and the console's page of the cluster say why an exporter does not get on, and what to do.
-func (n *liveNode) says(t *testing.T, exporter, reason string) {
-	t.Helper()
-	named := "exporter " + exporter + " is failing"
-	testkit.Succeeds(t, "the hub", func() error {
-		var cluster struct {
-			Findings []struct{ What, Cure string }
-		}
-		if err := n.ask(t, http.MethodGet, "/api/v1/cluster", "", &cluster); err != nil {
-			return err
-		}
-		health := n.management(t, "/health/ready")
-		for _, f := range cluster.Findings {
-			if strings.Contains(f.What, named) && strings.Contains(f.What, reason) && f.Cure != "" && strings.Contains(health, named) && strings.Contains(health, reason) {
-				return nil
-			}
-		}
-		return fmt.Errorf("%s: health says %s, the console %+v", exporter, health, cluster.Findings)
-	})
 }

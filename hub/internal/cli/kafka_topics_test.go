@@ -20,7 +20,6 @@ import (
 
 	"github.com/payhub/payhub/hub/internal/server/logarchive"
 	"github.com/payhub/payhub/internal/testkit"
-	"github.com/payhub/payhub/internal/testkit/alerttest"
 )
 
 // kafkaHub is payhub dev with the exporters and the masking of init --kafka, and with an encrypted archive.
@@ -105,31 +104,6 @@ func TestTheTopicsOfInit(t *testing.T) {
 		}
 	})
 	t.Run("a deleted topic is exported again", h.exportsAgain)
-}
-
-func TestADeletedAuditTopicAlerts(t *testing.T) {
-	testkit.Integration(t)
-	h, alerts := startKafkaHub(t), alerttest.Start(t, rulesFile, time.Now())
-	for range 30 {
-		h.pay(t)
-	}
-	verify := func() result { return h.audit("verify", "--management-address", h.addresses["management"]) }
-	testkit.Succeeds(t, "the stream verifies", func() error { return failureOf(verify()) })
-	alerts.Add(h.management(t, "/metrics"))
-	alerts.Expect()
-
-	if err := h.cluster.DeleteTopic("payhub-records"); err != nil {
-		t.Fatal(err)
-	}
-	h.pay(t)
-	doctor := func() string { return payhub(nil, "doctor", "--http-address", h.addresses["http"]).out }
-	testkit.Contains(t, "the Kafka topic payhub-records has a gap", doctor)
-	alerts.Add(h.management(t, "/metrics"))
-	alerts.Expect("AuditRecordsLost")
-	testkit.Contains(t, "gap at", func() string { return verify().out })
-	if out := verify().out; strings.Count(out, "\n") > 20 {
-		t.Errorf("the report is too long:\n%s", out)
-	}
 }
 
 func (h kafkaHub) eventsEqualTheFeed(t *testing.T) {

@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package opsstore_test
 
 import (
@@ -16,16 +18,12 @@ import (
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/ops/opsstore"
 	"github.com/payhub/payhub/internal/payment"
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/ledgertest"
 	"pgregory.net/rapid"
-
-	"github.com/payhub/payhub/internal/testkit/opstest"
 )
 
 // TestPostgreSQL is every test that needs a server: they share one.
 func TestPostgreSQL(t *testing.T) {
-	testkit.Integration(t)
 	server := ledgertest.PostgresFor(t)
 	schema := func(t rapid.TB) string {
 		t.Helper()
@@ -80,32 +78,6 @@ func sameInBoth(t *testing.T, schema func(rapid.TB) string) {
 			t.Fatal(diff)
 		}
 	})
-}
-
-// many writes a history with payments that end and payments that do not.
-func many(instances int64) []record.Record {
-	s := &stream{now: 1000}
-	for i := range instances {
-		key := 10 * (i + 1)
-		s.start(key)
-		s.variables(key, fmt.Sprintf(`{"transactionId":"t-%d","amount":{"amount":"1.00","currency":"EUR"}}`, key))
-		s.element(key, key+1, "task", record.ElementActivating)
-		if before := key - 50; before > 0 {
-			s.variables(before, `{"hold":{"outcome":"done"},"credit":{"outcome":"done"},"book":{"outcome":"done"}}`)
-			s.element(before, before+1, "task", record.ElementCompleted)
-			s.end(before, record.ElementCompleted)
-		}
-	}
-	return s.records
-}
-
-// wanted is what a file holds of records.
-func wanted(t *testing.T, records []record.Record) string {
-	t.Helper()
-	file := open(t, opstest.NewFile(t))
-	defer file.Close()
-	send(t, file, records, atEnd(records))
-	return content(t, file)
 }
 
 // twoWriters has two nodes that both believe to lead a partition.

@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package opsstore_test
 
 import (
@@ -10,7 +12,6 @@ import (
 	"github.com/payhub/payhub/engine/export"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/ops/opsstore"
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/ledgertest"
 )
 
@@ -30,7 +31,6 @@ func cancelWaits(t *testing.T, server *ledgertest.Postgres) (stop func()) {
 }
 
 func TestAFailoverOfPostgreSQLLosesNoWriteThatWasReported(t *testing.T) {
-	testkit.Integration(t)
 	ctx, primary := t.Context(), ledgertest.PostgresFor(t)
 	must := func(err error) {
 		t.Helper()

@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package pgmigrate_test
 
 import (
@@ -13,7 +15,6 @@ import (
 )
 
 func TestQueriesPassAMigrationThatWaitsForADump(t *testing.T) {
-	testkit.Integration(t)
 	must := func(err error) {
 		t.Helper()
 		if err != nil {

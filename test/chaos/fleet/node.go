@@ -205,7 +205,7 @@ func (n *Node) Signal(s syscall.Signal) error {
 	return nil
 }
 
-// endWithin is how long a process may take to end when it is asked to; the surface promises 10 s, which only `make torture` holds it to.
+// endWithin is how long a process may take to end when it is asked to; the surface promises 10 s, which only the slow tier holds it to.
 var endWithin = testkit.Scale(testkit.Timeout, 15*time.Second)
 
 // Terminate asks the process to end, as an operator does, and expects it to do so in time with exit code 0.

@@ -1,3 +1,5 @@
+//go:build slow
+
 // Package live runs the published flows of Payment Hub EE on the payhub binary, as an integrator would: payhub dev, payhub deploy
 // --dfsp, a payment over HTTP, with the hub's own inbox between the scheme and the flows.
 package live
@@ -15,15 +17,11 @@ import (
 
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/sim/simhub"
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
-func TestMain(m *testing.M) {
-	testkit.SlowPackage()
-	dev.Main(m)
-}
+func TestMain(m *testing.M) { dev.Main(m) }
 
 // corpus is where the published flows are, beside the repository.
 func corpus(t *testing.T) string {

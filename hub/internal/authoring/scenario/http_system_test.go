@@ -1,3 +1,5 @@
+//go:build slow
+
 package scenario_test
 
 import (
@@ -15,13 +17,11 @@ import (
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/authoring/scenario"
 	"github.com/payhub/payhub/hub/internal/cli/flowtest"
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 )
 
 // An HTTP account system has no atomic transfer, and its attributes and balances come through the contract.
 func TestGrantsAndFactsEndAlikeWithAnHTTPAccountSystem(t *testing.T) {
-	testkit.Integration(t)
 	for _, example := range []string{"round-up", "overdraft", "cashback", "unusual-payments", "two-signatories"} {
 		path := filepath.Join("../../../../examples", example)
 		folder, err := flowtest.Read(path)

@@ -1,3 +1,5 @@
+//go:build slow
+
 package scenario_test
 
 import (
@@ -30,13 +32,11 @@ import (
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/auth/authtest"
 	"github.com/payhub/payhub/internal/payment"
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
 func TestEveryExampleEndsOnAWholeHubAsInItsScenario(t *testing.T) {
-	testkit.Torture(t)
 	for _, path := range append(examples(t), "testdata/granted-hook/agent-commission.test.yaml") {
 		folder, err := flowtest.Read(path)
 		must(t, err)
@@ -49,13 +49,6 @@ func TestEveryExampleEndsOnAWholeHubAsInItsScenario(t *testing.T) {
 				}
 			})
 		}
-	}
-}
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
 	}
 }
 

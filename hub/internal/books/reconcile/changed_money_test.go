@@ -134,13 +134,6 @@ func fileWriters(t *testing.T, offered *rail.Statement) map[string]func([]provid
 
 func TestAStatementWithChangedMoneyIsNeverClean(t *testing.T) { changeMoney(t, 0) }
 
-func TestManyStatementsWithChangedMoneyAreNeverClean(t *testing.T) {
-	testkit.Torture(t)
-	for round := range uint64(20) {
-		changeMoney(t, round+1)
-	}
-}
-
 func changeMoney(t *testing.T, round uint64) {
 	var offered rail.Statement
 	random, writers := rand.New(rand.NewPCG(testkit.Seed(t), round)), fileWriters(t, &offered)

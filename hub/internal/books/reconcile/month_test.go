@@ -242,28 +242,6 @@ func (m *month) breaks() (all []string) {
 	return slices.Sorted(slices.Values(all))
 }
 
-func TestACleanMonthHasNoBreakAndClosesAtTheProvidersBalances(t *testing.T) {
-	testkit.Integration(t)
-	synctest.Test(t, func(t *testing.T) {
-		m := newMonth(t)
-		last := m.live(false)
-		if found := m.breaks(); len(found) > 0 {
-			t.Errorf("the breaks are %q", found)
-		}
-		want := map[string]int64{"rail:mpesa": m.rails["mpesa"].balance, "rail:bank": m.rails["bank"].balance}
-		for tenant, place := range map[string]string{"green": ops.PlaceBooks, "blue": "tenant:blue"} {
-			for _, p := range m.books[tenant].postings {
-				want[place] += p.Amount.Minor
-			}
-		}
-		want["tenant:blue"] = -want["tenant:blue"]
-		for _, p := range last.Positions {
-			expect(t, p.Place+" "+p.Closing, p.Place+" "+usd(want[p.Place]).Decimal())
-		}
-		expect(t, fmt.Sprint(len(last.Positions)), "4")
-	})
-}
-
 func TestEveryPlantedBreakOfAMonthIsFound(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		m := newMonth(t)

@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package reconcile
 
 import (
@@ -11,12 +13,10 @@ import (
 	"github.com/payhub/payhub/adapters/ams/ledger"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/ops"
-	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/ledgertest"
 )
 
 func TestReconciliationAndVolumesOnPostgreSQL(t *testing.T) {
-	testkit.Integration(t)
 	ctx, server := t.Context(), ledgertest.PostgresFor(t)
 	storeAddress, err := server.Schema(ctx)
 	booksAddress, err2 := server.Schema(ctx)

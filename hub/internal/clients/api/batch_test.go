@@ -237,7 +237,7 @@ func TestHeadersOfABatch(t *testing.T) {
 }
 
 // A large file is in the log as many small entries, and is one batch. The upload has a deadline in real time, so only
-// `make torture` sends fifty thousand rows.
+// The slow tier sends fifty thousand rows.
 func TestALargeFile(t *testing.T) {
 	n := testkit.Scale(2_000, 50_000)
 	var file strings.Builder

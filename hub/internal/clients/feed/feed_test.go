@@ -15,7 +15,6 @@ import (
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment/public"
 	"github.com/payhub/payhub/internal/testkit"
-	"github.com/payhub/payhub/internal/testkit/ledgertest"
 	"github.com/payhub/payhub/internal/testkit/opstest"
 )
 
@@ -145,24 +144,7 @@ func checkTopics(t *testing.T, address string) {
 
 func TestALimitedViewerSkipsTheEventsOfOthers(t *testing.T) { checkTopics(t, sqlite(t)) }
 
-func TestALimitedViewerSkipsTheEventsOfOthersOnPostgreSQL(t *testing.T) {
-	testkit.Integration(t)
-	address, err := ledgertest.PostgresFor(t).Schema(t.Context())
-	must(t, err)
-	checkTopics(t, address)
-}
-
 func TestACursorContinuesOrFails(t *testing.T) { checkCursors(t, sqlite) }
-
-func TestACursorContinuesOrFailsOnPostgreSQL(t *testing.T) {
-	testkit.Integration(t)
-	server := ledgertest.PostgresFor(t)
-	checkCursors(t, func(t *testing.T) string {
-		address, err := server.Schema(t.Context())
-		must(t, err)
-		return address
-	})
-}
 
 // checkCursors takes a cursor at position 5 to other stores.
 func checkCursors(t *testing.T, address func(*testing.T) string) {

@@ -1,3 +1,5 @@
+//go:build integration || slow
+
 package webhook
 
 import (
@@ -159,7 +161,6 @@ func (c *cluster) wantRepeats(want int) {
 }
 
 func TestSeveralNodesOnPostgreSQL(t *testing.T) {
-	testkit.Integration(t)
 	server := ledgertest.PostgresFor(t)
 	t.Run("a backlog costs six nodes what it costs three", func(t *testing.T) {
 		three, six := backlogRoundTrips(newCluster(t, server, 3)), backlogRoundTrips(newCluster(t, server, 6))

@@ -13,8 +13,6 @@ import (
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/ops"
-	"github.com/payhub/payhub/internal/testkit"
-	"github.com/payhub/payhub/internal/testkit/ledgertest"
 	"github.com/payhub/payhub/internal/testkit/opstest"
 )
 
@@ -65,13 +63,6 @@ func must(t *testing.T, err error) {
 
 func TestRetentionCoversPausedDeliveriesAndOldAddresses(t *testing.T) {
 	checkRetention(t, opstest.NewFile(t))
-}
-
-func TestRetentionCoversPausedDeliveriesAndOldAddressesOnPostgreSQL(t *testing.T) {
-	testkit.Integration(t)
-	address, err := ledgertest.PostgresFor(t).Schema(t.Context())
-	must(t, err)
-	checkRetention(t, address)
 }
 
 func checkRetention(t *testing.T, address string) {

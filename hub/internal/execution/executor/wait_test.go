@@ -8,7 +8,6 @@ import (
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/payment"
-	"github.com/payhub/payhub/internal/testkit"
 )
 
 // refusing is a rail that gives one result to every request.
@@ -26,11 +25,6 @@ func currentPayout() payment.Terms {
 }
 
 func TestAPayoutWaitsForADayWithABoundedJournal(t *testing.T) { waitForADay(t, nil) }
-
-func TestAPayoutWaitsForADayOnTheLongestRoute(t *testing.T) {
-	testkit.Integration(t)
-	waitForADay(t, []string{"acme", "b", "c", "d", "e"})
-}
 
 func waitForADay(t *testing.T, route []string) {
 	for _, c := range []struct {

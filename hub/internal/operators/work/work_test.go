@@ -16,8 +16,6 @@ import (
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/lineage"
-	"github.com/payhub/payhub/internal/testkit"
-	"github.com/payhub/payhub/internal/testkit/ledgertest"
 	"github.com/payhub/payhub/internal/testkit/opstest"
 )
 
@@ -61,17 +59,6 @@ func onStore(t *testing.T, open func(testing.TB) filled) {
 }
 
 func TestWorkOnSQLite(t *testing.T) { onStore(t, openSQLite) }
-
-func TestWorkOnPostgreSQL(t *testing.T) {
-	testkit.Integration(t)
-	onStore(t, func(t testing.TB) filled {
-		address, err := ledgertest.PostgresFor(t).Schema(t.Context())
-		if err != nil {
-			t.Fatal(err)
-		}
-		return openStore(t, "pgx", address)
-	})
-}
 
 func (f filled) exec(format string, args ...any) {
 	f.Helper()

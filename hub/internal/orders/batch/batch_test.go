@@ -23,10 +23,10 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/orders/batch"
-	"github.com/payhub/payhub/test/payments/dev"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
-func TestMain(m *testing.M) { dev.Main(m) }
+func TestMain(m *testing.M) { testkit.Main(m) }
 
 // world is an engine in memory whose payments end as their rows say: the payee's id is the state, and stuck-STATE is a payment
 // that waits for a person at first.

@@ -1,3 +1,5 @@
+//go:build slow
+
 package logarchive
 
 import (
@@ -15,12 +17,10 @@ import (
 	"github.com/payhub/payhub/engine/backup"
 	"github.com/payhub/payhub/engine/export"
 	"github.com/payhub/payhub/engine/record"
-	"github.com/payhub/payhub/internal/testkit"
 )
 
 // The sizing guide has these counts. The partition has 4 payments a second, and 50 ranges since its backup.
 func TestTheRequestsOfABusyPartition(t *testing.T) {
-	testkit.Integration(t)
 	const (
 		minutes, segmentsPerMinute = 6, 75
 		recordsPerSegment          = 1 << rangeBits / (3 * segmentsPerMinute)

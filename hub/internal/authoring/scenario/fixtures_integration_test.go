@@ -1,0 +1,12 @@
+//go:build integration || slow
+
+package scenario_test
+
+import "testing"
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}

@@ -1,0 +1,9 @@
+//go:build slow
+
+package rails
+
+import "testing"
+
+func TestALargePayrollWaitsAtItsBankOvernight(t *testing.T) {
+	payOvernight(t, 3000)
+}
