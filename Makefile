@@ -141,7 +141,7 @@ vulncheck: setup ## known vulnerabilities in the code that payhub calls (needs t
 	$(GO) run golang.org/x/vuln/cmd/govulncheck@latest ./...
 
 shellcheck:
-	git grep -Il '^#!/bin/sh' -- ':!*.go' ':!*.md' ':!Makefile' | xargs shellcheck --severity=warning
+	git grep -Il '^#!/bin/sh' -- ':!*.go' ':!*.md' ':!Makefile' | xargs shellcheck --severity=warning --external-sources
 
 modeler-check: ## the linter of Camunda Modeler finds nothing in the shipped flows
 	test/modeler/run
