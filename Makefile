@@ -37,7 +37,7 @@ export npm_config_fetch_retry_maxtimeout := 10000
 
 # The packages that have tests with the tag integration. The longest start first, so that no core idles at the end.
 INTEGRATION = ./test/connectors ./test/rails ./test/histories ./test/payments \
-	$(sort $(patsubst %/,./%,$(dir $(shell git grep --untracked -lE '^//go:build \(?integration' -- '*_test.go'))))
+	$(sort $(patsubst %/,./%,$(dir $(shell git grep --untracked -l '^//go:build .*integration' -- '*_test.go'))))
 # Their Raft runs on real timers, and would lose its leaders beside other tests.
 CLUSTERS := ./engine/node ./test/cluster
 # What runs on many goroutines, and does not need the hub to be compiled again for the race detector. The slow tier has the rest.
