@@ -28,7 +28,7 @@
 //
 // A seed fixes the payments and the events. Concurrent calls draw their latencies in the order of their arrival, so two runs can
 // differ. `make torture PARTS=badday` runs a larger day with a new seed. With `BADDAY_PAYMENTS=73000`, payrolls, refunds and events
-// bring that day to 100,000 payments, which takes hours.
+// raise the total to 100,000 payments.
 //
 // # The score
 //

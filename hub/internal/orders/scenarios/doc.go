@@ -2,6 +2,6 @@
 // again for each package.
 //
 // Most are about messages that correlate with nothing: one test for each row of the list of such cases that payment hubs know (N1 to
-// N15), judged by what both ledgers say in the end. Where plain publishing, with 30 s of patience or less, loses the money, a contrast
+// N15), judged by what both ledgers say in the end. Where plain publishing, with a TTL of 30 s or less, loses the money, a contrast
 // shows it.
 package scenarios
