@@ -3,7 +3,6 @@
 package access
 
 import (
-	"database/sql"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -20,6 +19,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	payhub "github.com/payhub/payhub/hub"
 	"github.com/payhub/payhub/internal/phee/imported"
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 )
 
@@ -277,10 +277,8 @@ func TestAnImportNamesTheRequestsThatTheHubHasPaidToo(t *testing.T) {
 		}
 		h.want(http.StatusOK, h.asGreenClient("GET /channel/transfer/old-paid", ""))
 
-		store, err := sql.Open("sqlite", filepath.Join(h.dir, "data", "operations.db")+"?_pragma=busy_timeout(10000)")
-		h.must(err)
-		defer store.Close()
-		_, err = store.ExecContext(t.Context(), "ALTER TABLE payment_names RENAME TO lost_names")
+		store := testkit.OpenDatabase(t, "sqlite", filepath.Join(h.dir, "data", "operations.db"))
+		_, err := store.ExecContext(t.Context(), "ALTER TABLE payment_names RENAME TO lost_names")
 		h.must(err)
 		if out, code := h.importFile("operator", content); code != 1 || !strings.Contains(out, "4 rows are imported, but the operations store") {
 			t.Errorf("with a broken store: %d %s", code, out)

@@ -3,7 +3,6 @@
 package production
 
 import (
-	"database/sql"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -130,10 +129,7 @@ func sizeOf(b *testing.B, folder string) (bytes int64) {
 }
 
 func copyStore(b *testing.B, from, to string) {
-	db, err := sql.Open("sqlite", from)
-	if err != nil {
-		b.Fatal(err)
-	}
+	db := testkit.OpenDatabase(b, "sqlite", from)
 	defer db.Close()
 	if _, err := db.ExecContext(b.Context(), "VACUUM INTO ?", to); err != nil {
 		b.Fatal(err)

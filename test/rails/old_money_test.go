@@ -3,7 +3,6 @@
 package rails
 
 import (
-	"database/sql"
 	"fmt"
 	"net/http"
 	"path/filepath"
@@ -11,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
 )
@@ -48,11 +48,7 @@ func TestMoneyThatIsOlderThanEveryRecordIsHeld(t *testing.T) {
 func TestOnlyAReportOfOldMoneyWaitsForTheStore(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		h, collection, old := collectLongAgo(t)
-		store, err := sql.Open("sqlite", filepath.Join(h.Data, "operations.db")+"?_pragma=busy_timeout(10000)")
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer store.Close()
+		store := testkit.OpenDatabase(t, "sqlite", filepath.Join(h.Data, "operations.db"))
 		rename := func(from, to string) {
 			if _, err := store.Exec("ALTER TABLE " + from + " RENAME TO " + to); err != nil {
 				t.Fatal(err)

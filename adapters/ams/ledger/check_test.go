@@ -2,7 +2,6 @@ package ledger_test
 
 import (
 	"context"
-	"database/sql"
 	"strings"
 	"testing"
 
@@ -11,6 +10,7 @@ import (
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/ledger"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/ledgertest"
 )
 
@@ -83,10 +83,7 @@ func usedBooks(t *testing.T) *ledgertest.Subject {
 
 func tamper(t *testing.T, path, text string) {
 	t.Helper()
-	db, err := sql.Open("sqlite", path)
-	if err != nil {
-		t.Fatal(err)
-	}
+	db := testkit.OpenDatabase(t, "sqlite", path)
 	defer func() { _ = db.Close() }()
 	db.SetMaxOpenConns(1)
 	for statement := range strings.SplitSeq(text, "; ") {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/ledger"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 const (
@@ -30,12 +31,7 @@ func openHistory(t *testing.T, driver, address string) history {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = books.Close() })
-	db, err := sql.Open(driver, address)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = db.Close() })
-	h := history{t, books, db}
+	h := history{t, books, testkit.OpenDatabase(t, driver, address)}
 	h.exec(`INSERT INTO accounts (id, kind, holder, currency, standing, balance, held) VALUES ('a', 'CUSTOMER', '', 'USD', 'OPEN', 0, 0)`)
 	return h
 }

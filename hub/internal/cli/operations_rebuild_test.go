@@ -10,6 +10,7 @@ import (
 
 	"github.com/payhub/payhub/engine/export"
 	"github.com/payhub/payhub/internal/ops"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // After a restore from a backup the stream has two histories from one place on. The store is filled with the one that counts.
@@ -51,10 +52,7 @@ var tables = map[string]string{
 // rows are all rows of a store as text, without the time at which they were written.
 func rows(t *testing.T, driver, address string) (all []string) {
 	t.Helper()
-	db, err := sql.Open(driver, address)
-	if err != nil {
-		t.Fatal(err)
-	}
+	db := testkit.OpenDatabase(t, driver, address)
 	defer db.Close()
 	tx, err := db.BeginTx(t.Context(), &sql.TxOptions{Isolation: sql.LevelDefault, ReadOnly: driver == "pgx"})
 	if err != nil {

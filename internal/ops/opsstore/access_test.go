@@ -1,7 +1,6 @@
 package opsstore_test
 
 import (
-	"database/sql"
 	"fmt"
 	"testing"
 
@@ -9,6 +8,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/opstest"
 )
 
@@ -123,9 +123,6 @@ func batchOfCreator(t *testing.T, driver, address string) {
 }
 
 func rewrite(t *testing.T, driver, address, statement string) {
-	db, err := sql.Open(driver, address)
-	check(t, err)
-	defer db.Close()
-	_, err = db.ExecContext(t.Context(), statement)
+	_, err := testkit.OpenDatabase(t, driver, address).ExecContext(t.Context(), statement)
 	check(t, err)
 }

@@ -2,7 +2,6 @@ package opsstore_test
 
 import (
 	"context"
-	"database/sql"
 	"errors"
 	"log/slog"
 	"slices"
@@ -15,6 +14,7 @@ import (
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/ops/opsstore"
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/opstest"
 )
 
@@ -98,13 +98,11 @@ func TestAStoreThatGoesBackIsRefilledAtTheNextWrite(t *testing.T) {
 	store, file := newStore(t)
 	e := opened(t, store, onLog(records, export.Position{}))
 	deliver(t, e, records[:100])
-	db, err := sql.Open("sqlite", file)
-	check(t, err)
-	defer db.Close()
+	db := testkit.OpenDatabase(t, "sqlite", file)
 	var tables string
 	check(t, db.QueryRow(`SELECT group_concat('DELETE FROM ' || name, ';') FROM pragma_table_list
 		WHERE type = 'table' AND name NOT LIKE 'goose%' AND name NOT LIKE 'sqlite%'`).Scan(&tables))
-	_, err = db.Exec(tables)
+	_, err := db.Exec(tables)
 	check(t, err)
 
 	deliver(t, e, records[100:])

@@ -16,6 +16,7 @@ import (
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/lineage"
+	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/opstest"
 )
 
@@ -35,13 +36,10 @@ func openStore(t testing.TB, driver, address string) filled {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { store.Close() })
-	_, migrationErr := store.Progress(t.Context(), 1)
-	db, err := sql.Open(driver, address)
-	if err := errors.Join(migrationErr, err); err != nil {
+	if _, err := store.Progress(t.Context(), 1); err != nil { // It migrates the store.
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { db.Close() })
-	return filled{t, store, db}
+	return filled{t, store, testkit.OpenDatabase(t, driver, address)}
 }
 
 func openSQLite(t testing.TB) filled {

@@ -4,7 +4,6 @@ package judge
 
 import (
 	"context"
-	"database/sql"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -20,6 +19,7 @@ import (
 	"github.com/payhub/payhub/internal/sim/amssim"
 	"github.com/payhub/payhub/internal/sim/chaos/books"
 	"github.com/payhub/payhub/internal/sim/chaos/history"
+	"github.com/payhub/payhub/internal/testkit"
 )
 
 // The tenants whose ledgers payhub dev begins with.
@@ -379,10 +379,7 @@ func doctor(t *testing.T, file, statements string) {
 	if statements == "" {
 		return
 	}
-	db, err := sql.Open("sqlite", "file:"+file)
-	if err != nil {
-		t.Fatal(err)
-	}
+	db := testkit.OpenDatabase(t, "sqlite", file)
 	defer db.Close()
 	if _, err := db.ExecContext(context.WithoutCancel(t.Context()), statements); err != nil {
 		t.Fatal(err)
