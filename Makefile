@@ -44,7 +44,7 @@ CLUSTERS := ./engine/node ./test/cluster
 CONCURRENT := ./engine/backup ./engine/cluster/... ./engine/export ./engine/gateway ./engine/internal/storage ./engine/partition \
 	./engine/raftlog ./connectors/sdk ./internal/platform/gather
 
-.PHONY: console help run demo build dist test test-race test-storage test-integration check format lint mod tidy generated compat vulncheck shellcheck modeler-check console-check generate bench slow torture setup setup-test clean
+.PHONY: console help run demo build dist test test-race test-storage test-integration check format lint mod tidy generated compat vulncheck shellcheck modeler-check console-check site-check generate bench slow torture setup setup-test clean
 
 help: ## list the targets
 	@sed -n 's/^\([a-z-]*\):.*## /\1\t/p' $(MAKEFILE_LIST) | expand -t 14
@@ -102,7 +102,7 @@ test-storage: ## the tests of the RocksDB store alone, to try another version wi
 
 check: needs-check ## every static check
 	@GOGC=400 GOMEMLIMIT=4GiB .ci/progress 'make $@' $(MAKE) --jobs=2 --output-sync --no-print-directory \
-		lint format mod tidy generated shellcheck modeler-check console-check
+		lint format mod tidy generated shellcheck modeler-check console-check site-check
 
 format:
 	@files=$$($(TOOL) gofumpt -l $$(.ci/go-files)); \
@@ -148,6 +148,9 @@ modeler-check: ## the linter of Camunda Modeler finds nothing in the shipped flo
 
 console-check: ## svelte-check, and the committed console and its API types are what their sources build
 	CHECK=build test/console/run
+
+site-check: ## the linters and type checkers of the manual's site
+	CHECK=lint test/site/run
 
 generate: setup client-types ## rebuild generated code
 	$(GO) generate ./...
