@@ -125,3 +125,24 @@ func (n *liveNode) families(t *testing.T) map[string]*dto.MetricFamily {
 		all[f.GetName()] = f
 	}
 }
+
+// whole is the text of an answer, which must be a good one.
+func whole(t *testing.T, path string, answer *http.Response) string {
+	t.Helper()
+	defer answer.Body.Close()
+	text, err := io.ReadAll(answer.Body)
+	if err != nil || answer.StatusCode != http.StatusOK {
+		t.Fatalf("%s: %d %s %v", path, answer.StatusCode, text, err)
+	}
+	return string(text)
+}
+
+// management reads a page of the management listener.
+func (n *liveNode) management(t *testing.T, path string) string {
+	t.Helper()
+	answer, err := http.Get("http://" + n.addresses["management"] + path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return whole(t, path, answer)
+}
