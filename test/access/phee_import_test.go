@@ -278,7 +278,7 @@ func TestAnImportNamesTheRequestsThatTheHubHasPaidToo(t *testing.T) {
 		h.want(http.StatusOK, h.asGreenClient("GET /channel/transfer/old-paid", ""))
 
 		store := testkit.OpenDatabase(t, "sqlite", filepath.Join(h.dir, "data", "operations.db"))
-		_, err := store.ExecContext(t.Context(), "ALTER TABLE payment_names RENAME TO lost_names")
+		_, err = store.ExecContext(t.Context(), "ALTER TABLE payment_names RENAME TO lost_names")
 		h.must(err)
 		if out, code := h.importFile("operator", content); code != 1 || !strings.Contains(out, "4 rows are imported, but the operations store") {
 			t.Errorf("with a broken store: %d %s", code, out)
