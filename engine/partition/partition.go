@@ -75,7 +75,7 @@ type Config struct {
 	// not after it, before anything is decided in that term; and when it gives it up, with nil. It must
 	// return at once.
 	Led func(leads bool, term uint64, m Machine)
-	// Confirm returns when a majority has confirmed that this node still leads in a term, or ErrNotLeader; nil for
+	// Confirm returns when a majority has confirmed that this node still leads in a term, or why not; nil for
 	// a log without other members.
 	Confirm func(term uint64) error
 	// Checkpoint takes the checkpoint with a number, after the batch that asks for it is committed and applied

@@ -2,6 +2,7 @@ package partition
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"runtime/debug"
 	"sync"
@@ -50,12 +51,17 @@ func (p *Partition) read(ctx context.Context, ask func(Machine)) (*query, error)
 	}
 }
 
-// confirm proves that what a query has read was the newest state.
+// confirm proves that what a query has read was the newest state. A node that cannot, also because its disk has failed, is no leader to
+// the caller: a read has no effect, so the next leader may be asked.
 func (p *Partition) confirm(q *query) error {
 	if q.confirmed {
 		return nil
 	}
-	return p.config.Confirm(q.term)
+	err := p.config.Confirm(q.term)
+	if err != nil && !errors.Is(err, ErrNotLeader) {
+		return fmt.Errorf("%w: %w", ErrNotLeader, err)
+	}
+	return err
 }
 
 // answer lets a question read the state. Its caller waits until the decision in hand is over.

@@ -19,6 +19,14 @@ func TestAQueryAtRestNeedsAConfirmation(t *testing.T) {
 	}
 }
 
+func TestALeaderWhoseDiskHasFailedSendsAQueryToTheNextOne(t *testing.T) {
+	errDisk := errors.New("input/output error")
+	failed := open(t, func(c *Config) { c.Confirm = func(uint64) error { return errDisk } })
+	if err := failed.Query(background, func(Machine) {}); !errors.Is(err, ErrNotLeader) || !errors.Is(err, errDisk) {
+		t.Errorf("error %v, want ErrNotLeader with its cause", err)
+	}
+}
+
 func TestOnlyACommitAfterAQueryConfirmsIt(t *testing.T) {
 	for name, c := range map[string]struct {
 		next      bool // a command is decided after the query has read
