@@ -56,6 +56,8 @@ func Start(program string) (*Server, error) {
 		GRPC: fmt.Sprintf("127.0.0.1:%d", grpc), control: fmt.Sprintf("http://127.0.0.1:%d", control),
 		process: exec.Command(program, "engine", strconv.Itoa(grpc), strconv.Itoa(control)),
 	}
+	// An engine ends before the JVM's optimising compiler pays off.
+	s.process.Env = append(os.Environ(), "JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC")
 	s.process.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	out, err := s.process.StdoutPipe()
 	if err != nil {
