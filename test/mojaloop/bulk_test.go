@@ -98,7 +98,7 @@ func TestThePartsOfABulkPayTheirFeeAndCanBeRefunded(t *testing.T) {
 		}, "--flows", payeeHooks())
 		s.run(t, openPayeeFeeAccount)
 		s.addOutside(t)
-		parts := number(t, "PARTS", 3)
+		parts := number(t, "BULK_PARTS", 3)
 		payments, err := s.hub.PayBulk("pinkbank", slices.Repeat([]simhub.PaymentOrder{order(dev.Payee, "3")}, parts))
 		if err != nil {
 			t.Fatal(err)
