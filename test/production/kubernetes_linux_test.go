@@ -172,7 +172,9 @@ func (s *helmSite) restoreCommand(flags string) string {
 }
 
 func (s *helmSite) restoreAll() {
-	out := s.lead(chore{script: s.restoreCommand(""), approve: readProcedure(s.t).approve})
+	// The command reaches the pods directly. The approver calls the Service, which learns of them only with their next probe.
+	const awaitService = "timeout 60 bash -c 'until : </dev/tcp/payhub.payments.svc/8080; do sleep 1; done' 2>/dev/null\n"
+	out := s.lead(chore{script: s.restoreCommand(""), approve: awaitService + readProcedure(s.t).approve})
 	s.expectBooks()
 	s.expectReconciled(out, "greenbank", "bluebank")
 	zones := s.sh("", "for machine in $("+kubectl+"get pods --output 'jsonpath={.items[*].spec.nodeName}'); do\n"+
