@@ -87,10 +87,18 @@ func (w *world) differenceChoices(it *workItem, p *payment, m *money) []choice {
 			if slices.Contains(o.Inputs, "account") {
 				c.inputs = object{"account": w.accountFor(m, m.payee)}
 			}
+			if h := w.holdingTakenBy(o, p); h != nil && row.amount > row.reported && w.surplus(m) > 0 { // Operators have settled too much.
+				c.prepare = func() { m.mayDebit[h.Account] = true }
+			}
 			all = append(all, c)
 		}
 	}
 	return all
+}
+
+// holdingTakenBy returns the part of a payment's money that an offer takes back, or nil for any other offer.
+func (w *world) holdingTakenBy(o *workOffer, p *payment) *holding {
+	return first(w.whereaboutsOf(p.transfer()).Held, func(h *holding) bool { return o.ID == "take-back:"+h.TransactionID+"/"+h.Leg })
 }
 
 // hiddenDifferenceChoices settle one of two wrong reports that cancel. The other one then shows.
