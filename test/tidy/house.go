@@ -108,6 +108,7 @@ func Rules() []Rule {
 		{"figures", checkFigures},
 		{"examples", checkExamples},
 		{"slow-parts", checkSlowParts},
+		{"test-tags", checkTestTags},
 		{"dependencies", checkDependencies},
 	}
 }
