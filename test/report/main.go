@@ -63,7 +63,7 @@ func main() {
 		log.Fatal("report: no test ran")
 	}
 	if len(r.unlistedSkips) > 0 && os.Getenv("CI") == "true" {
-		log.Fatalf("report: test/report/skips.txt does not list these skips:\n%s", strings.Join(r.unlistedSkips, "\n"))
+		log.Fatalf("report: make these tests run, or list them with a reason in test/report/skips.txt:\n%s", strings.Join(r.unlistedSkips, "\n"))
 	}
 }
 
