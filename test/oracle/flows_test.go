@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -133,6 +134,9 @@ func TestFlows(t *testing.T) { replay(t, flowData) }
 // TestElements does the same for the scenarios of single elements and commands.
 func TestElements(t *testing.T) { replay(t, filepath.Join(root, "engine", "testdata", "scenarios")) }
 
+// withCycles are the files that record what is left of a timer's cycle, in seconds. Zeebe's clock also runs in real time, so they run alone.
+var withCycles = []string{"event_sub_process", "resource_deletion", "timer"}
+
 func replay(t *testing.T, folder string) {
 	paths, err := filepath.Glob(filepath.Join(folder, "*.scn"))
 	if err != nil || len(paths) == 0 {
@@ -147,7 +151,9 @@ func replay(t *testing.T, folder string) {
 			continue
 		}
 		t.Run(stem(path), func(t *testing.T) {
-			t.Parallel()
+			if !slices.Contains(withCycles, stem(path)) {
+				t.Parallel()
+			}
 			// An engine of its own: what other files deployed would be there too.
 			replayFile(t, <-startPool(t, 1), path)
 		})
@@ -211,6 +217,10 @@ func compareTraces(t *testing.T, path, got string) {
 		if now[name] == nil {
 			t.Errorf("%s: scenario %s is recorded but not in the script", path, name)
 			continue
+		}
+		if name == "invalid-joins" { // Zeebe migrates the taken flows of a join in an order that changes from run to run.
+			slices.Sort(want[name].Sections["flows"])
+			slices.Sort(now[name].Sections["flows"])
 		}
 		for _, line := range coretest.CompareTraces(want[name], now[name]) {
 			t.Errorf("%s: %s: %s", path, name, line)
