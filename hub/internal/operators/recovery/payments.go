@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -28,7 +29,7 @@ var errPaidSince = errors.New("it was ABORTED before the restore, and has been p
 
 // recoverPayments recovers the payments that changed after the backup, then the reservations of their refunds, and then the requests.
 func (r *run) recoverPayments(ctx context.Context) error {
-	var refunds, requests, agreed []ops.Transfer
+	var refunds, requests, started []ops.Transfer
 	last := ops.Transfer{ChangedAt: r.period().From}
 	for {
 		page, err := r.old.TransfersChangedAfter(ctx, last.ChangedAt, last.InstanceKey, pageSize)
@@ -47,8 +48,9 @@ func (r *run) recoverPayments(ctx context.Context) error {
 				runWithoutLegs{r}.recoverPayment(ctx, t)
 			case t.Payment.Terms.IsGranted(), len(t.Payment.Terms.Draws()) > 0 && !payment.IsVoid(t.Payment):
 				refunds = append(refunds, t)
-			case t.Payment.Terms.Agreed().ID != "":
-				agreed = append(agreed, t)
+			}
+			if t.Payment != nil && t.Payment.Terms.Start != nil {
+				started = append(started, t)
 			}
 		}
 		page = slices.DeleteFunc(page, func(t ops.Transfer) bool { return t.Payment == nil })
@@ -57,11 +59,10 @@ func (r *run) recoverPayments(ctx context.Context) error {
 	}
 	// Reservations come last, because their originals must be back. An original that is still missing then has expired.
 	service := refund.New(r.engine, nil, archive.New(r.old, 0, time.Now), time.Now)
-	for _, t := range agreed {
-		r.countForEver(ctx, t)
+	for _, t := range started {
+		r.countStart(ctx, t)
 	}
 	for _, t := range refunds {
-		r.countForEver(ctx, t)
 		r.reserve(ctx, service, t)
 	}
 	if len(r.Failed) > 0 { // a refund's flow must not find more to refund than is left
@@ -133,14 +134,18 @@ func (r *run) reserve(ctx context.Context, service *refund.Service, t ops.Transf
 	}
 }
 
-// countForEver counts a start against a limit that never expires. The payment's audit does so too, but a new start could come first.
-func (r *run) countForEver(ctx context.Context, t ops.Transfer) {
-	if !t.Payment.Terms.CountsForEver() || payment.WasStopped(t.Payment) {
+// countStart counts a start against its grant's limit. The payment's audit does so too, but a new start could come first.
+func (r *run) countStart(ctx context.Context, t ops.Transfer) {
+	original := *t.Payment
+	if payment.WasStopped(&original) {
 		return
+	}
+	if original.Restore != nil { // An earlier restore has recreated it, perhaps in a later period.
+		original.History.AcceptedAt = cmp.Or(original.Restore.FirstAcceptedAt, original.History.AcceptedAt)
 	}
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
-	if _, err := (starts.Counter{Engine: r.engine, Heads: &velocity.Heads{}}).Claim(ctx, t.Payment); err != nil {
+	if _, err := (starts.Counter{Engine: r.engine, Heads: &velocity.Heads{}}).Claim(ctx, &original); err != nil {
 		r.Failed = append(r.Failed, itemOf(t, fmt.Errorf("count it against its grant: %w", err)))
 	}
 }
