@@ -60,8 +60,9 @@ func dismissIfSettled(ctx context.Context, d Dependencies, m ops.Inbound) error 
 }
 
 // isReturned reports whether all that a payment has moved on its rail is booked as returned, so that nothing is left to get back.
+// A return whose money has been taken back does not count.
 func isReturned(l *lineage.Lineage) bool {
-	p := l.Payment
+	p := l.Standing()
 	o := payment.Returnable(p)
 	if o == nil || p.Status().State != contract.Committed {
 		return false
