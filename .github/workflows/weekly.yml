@@ -14,7 +14,7 @@ jobs:
       fail-fast: false
       matrix:
         # The part oracle needs a Zeebe, which is not in the repository.
-        part: [engine, hub, payments, rails, histories, libraries, clients, console, exports, operations,
+        part: [engine, hub, packages, payments, rails, histories, libraries, clients, console, exports, operations,
                production, tenants, kubernetes, chaos, planted, race]
     uses: ./.github/workflows/make.yml
     with:
