@@ -134,7 +134,7 @@ func TestFlows(t *testing.T) { replay(t, flowData) }
 // TestElements does the same for the scenarios of single elements and commands.
 func TestElements(t *testing.T) { replay(t, filepath.Join(root, "engine", "testdata", "scenarios")) }
 
-// withCycles are the files that record what is left of a timer's cycle, in seconds. Zeebe's clock also runs in real time, so they run alone.
+// withCycles are the files that record what is left of a timer's cycle. Zeebe's clock also runs in real time, so they run alone.
 var withCycles = []string{"event_sub_process", "resource_deletion", "timer"}
 
 func replay(t *testing.T, folder string) {
