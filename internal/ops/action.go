@@ -134,14 +134,8 @@ var actionList = listing[Action]{
 	},
 }
 
-// Journal is the part of a store that tells what operators did, and what has changed lately.
-type Journal struct{ store *Store }
-
-// NewJournal gives the journal of a store.
-func NewJournal(s *Store) Journal { return Journal{s} }
-
 // Actions lists what operators did, newest first. They are sorted by at or changedAt.
-func (j Journal) Actions(ctx context.Context, f ActionFilter, p Page) (List[Action], error) {
+func (s *Store) Actions(ctx context.Context, f ActionFilter, p Page) (List[Action], error) {
 	if f.State != "" && !slices.Contains(contract.ActionStates(), contract.ActionState(f.State)) {
 		return List[Action]{}, fmt.Errorf("%w: an action's state is one of %v, not %q", ErrFilter, contract.ActionStates(), f.State)
 	}
@@ -155,5 +149,5 @@ func (j Journal) Actions(ctx context.Context, f ActionFilter, p Page) (List[Acti
 	if f.Target != "" {
 		c.where("instance_key IN (SELECT instance_key FROM action_targets WHERE name = ?)", f.Target)
 	}
-	return list(ctx, j.store, actionList, c, p)
+	return list(ctx, s, actionList, c, p)
 }

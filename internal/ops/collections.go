@@ -21,7 +21,8 @@ func (f *facts) collectionNames() []string {
 
 // TransfersAndCollections is [Store.Transfers], except that a filter for requests also finds the collections of /channel.
 func (s *Store) TransfersAndCollections(ctx context.Context, f TransferFilter, p Page) (List[Transfer], error) {
-	return s.listTransfers(ctx, PaymentFilter{TransferFilter: f, andCollections: f.Requests}, "", p)
+	f.andCollections = f.Requests
+	return s.listTransfers(ctx, f, "", p)
 }
 
 // requestsOrCollections requires a request, or a collection of /channel, in one of some states if any is given.

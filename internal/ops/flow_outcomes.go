@@ -7,19 +7,6 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 )
 
-// PaymentFilter is a [TransferFilter] with the filters that were added after that type was released.
-type PaymentFilter struct {
-	TransferFilter
-	andCollections bool
-	// Flow is the id of the process that the payment's instance runs, and Version one of its versions.
-	Flow    string
-	Version int32
-	// ByHolder lets PartyID be the beginning of a holder's name too. Names are personal data, so the caller checks who is searching.
-	ByHolder bool
-	// CreatedBy is the key, user or rail that has ordered a payment, such as key:shop.
-	CreatedBy string
-}
-
 // ofFlow requires the process of a payment's instance, and its version unless that is 0.
 func (c *paymentCondition) ofFlow(flow string, version int32) {
 	var definition condition

@@ -25,7 +25,7 @@ func checkFrequentValues(t *testing.T, s *Store) {
 		execute(t, s, fmt.Sprintf(addHolder, holderName, holder, rows))
 	}
 	for text, want := range map[string][]int64{"Ada": {20, 18, 17}, "Esi": {all, all - 1, all - 2}, "Kofi": {7}} {
-		filter := PaymentFilter{TransferFilter: TransferFilter{PartyID: text}, ByHolder: true}
+		filter := TransferFilter{PartyID: text, ByHolder: true}
 		listed, err := s.OwnedTransfers(t.Context(), filter, Page{Limit: 3})
 		mustSucceed(t, err)
 		found, err := NewPaymentRecords(s).OfHolder(WithTenants(t.Context(), []string{"green"}), text)

@@ -145,6 +145,6 @@ func consolePages(ctx context.Context, s *Store) map[string]func() error {
 		},
 		"incidents": func() error { return errorOf(s.Incidents(ctx, IncidentFilter{}, Page{})) },
 		"places":    func() error { return errorOf(s.OpenByRail(ctx)) },
-		"events":    func() error { return errorOf(NewJournal(s).Recent(ctx, time.Now().UnixMilli())) },
+		"events":    func() error { return errorOf(s.Recent(ctx, time.Now().UnixMilli())) },
 	}
 }

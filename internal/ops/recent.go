@@ -43,8 +43,10 @@ type RecentAction struct {
 func (r Recent) Empty() bool { return len(r.Transfers)+len(r.Incidents)+len(r.Actions) == 0 }
 
 // Recent reads what has changed since a time, in ms since the epoch, by the clock of the engine.
-func (j Journal) Recent(ctx context.Context, since int64) (recent Recent, err error) {
-	err = j.store.each(ctx, "SELECT transaction_id, instance_key, state, changed_at FROM payments WHERE changed_at >= ? ORDER BY changed_at DESC LIMIT ?", []any{since, mostRecent + 1}, func(r row) error {
+func (s *Store) Recent(ctx context.Context, since int64) (recent Recent, err error) {
+	const newest = " WHERE changed_at >= ? ORDER BY changed_at DESC LIMIT ?"
+	args := []any{since, mostRecent + 1}
+	err = s.each(ctx, "SELECT transaction_id, instance_key, state, changed_at FROM payments"+newest, args, func(r row) error {
 		var t RecentTransfer
 		err := r.Scan(&t.TransactionID, &t.InstanceKey, &t.State, &t.ChangedAt)
 		recent.Transfers = append(recent.Transfers, t)
@@ -54,7 +56,7 @@ func (j Journal) Recent(ctx context.Context, since int64) (recent Recent, err er
 		return recent, err
 	}
 	for _, condition := range []string{"resolved_at = 0 AND created_at >= ? ORDER BY created_at", "resolved_at > 0 AND resolved_at >= ? ORDER BY resolved_at"} {
-		err = j.store.each(ctx, "SELECT key, instance_key, created_at, resolved_at FROM incidents WHERE "+condition+" DESC LIMIT ?", []any{since, mostRecent + 1}, func(r row) error {
+		err = s.each(ctx, "SELECT key, instance_key, created_at, resolved_at FROM incidents WHERE "+condition+" DESC LIMIT ?", args, func(r row) error {
 			var i RecentIncident
 			err := r.Scan(&i.Key, &i.InstanceKey, &i.CreatedAt, &i.ResolvedAt)
 			recent.Incidents = append(recent.Incidents, i)
@@ -64,7 +66,7 @@ func (j Journal) Recent(ctx context.Context, since int64) (recent Recent, err er
 			return recent, err
 		}
 	}
-	err = j.store.each(ctx, "SELECT id, instance_key, kind, state, changed_at FROM actions WHERE changed_at >= ? ORDER BY changed_at DESC LIMIT ?", []any{since, mostRecent + 1}, func(r row) error {
+	err = s.each(ctx, "SELECT id, instance_key, kind, state, changed_at FROM actions"+newest, args, func(r row) error {
 		var a RecentAction
 		err := r.Scan(&a.ID, &a.InstanceKey, &a.Kind, &a.State, &a.ChangedAt)
 		recent.Actions = append(recent.Actions, a)

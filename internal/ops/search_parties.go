@@ -74,7 +74,7 @@ func holderNames(holders ...string) (names []string) {
 const shortestName = 3
 
 // takeHolder returns the party of a filter as a folded name, and removes it there, if no payment has it as an identifier.
-func (s *Store) takeHolder(ctx context.Context, f *PaymentFilter) (string, error) {
+func (s *Store) takeHolder(ctx context.Context, f *TransferFilter) (string, error) {
 	name := strings.Join(foldName(f.PartyID), " ")
 	if !f.ByHolder || len(name) < shortestName || !strings.ContainsFunc(name, unicode.IsLetter) {
 		return "", nil

@@ -90,11 +90,11 @@ func TestAnActionGetsFurther(t *testing.T) {
 		if err := store.Apply(context.Background(), c); err != nil {
 			t.Fatal(err)
 		}
-		found, err := ops.NewJournal(store).Actions(context.Background(), ops.ActionFilter{Target: "t-2", By: "grace"}, ops.Page{})
+		found, err := store.Actions(context.Background(), ops.ActionFilter{Target: "t-2", By: "grace"}, ops.Page{})
 		if err != nil || len(found.Items) != 1 || found.Items[0].InstanceKey != 77 || found.Items[0].Action.Reason != "why" {
 			t.Fatalf("%+v %v", found, err)
 		}
-		recent, err := ops.NewJournal(store).Recent(context.Background(), at)
+		recent, err := store.Recent(context.Background(), at)
 		if err != nil || len(recent.Actions) != 1 || recent.Actions[0].State != string(found.Items[0].State) {
 			t.Errorf("%+v %v", recent, err)
 		}

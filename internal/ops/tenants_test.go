@@ -113,7 +113,7 @@ func checkTenantViews(t *testing.T, address string) {
 		overview, e1 := s.Overview(ctx, time.Now())
 		volumes, e2 := s.Volumes(ctx, "1h", now)
 		instances, e3 := s.Instances(ctx, InstanceFilter{}, Page{Total: true})
-		actions, e4 := NewJournal(s).Actions(ctx, ActionFilter{}, Page{})
+		actions, e4 := s.Actions(ctx, ActionFilter{}, Page{})
 		_, e5 := s.Search(ctx, "text")
 		must(errors.Join(e1, e2, e3, e4, e5))
 		if got := fmt.Sprint(overview.Payments["COMMITTED"], volumes.Total.Committed, instances.Total, overview.OpenIncidents, len(actions.Items)); got != want {

@@ -40,6 +40,15 @@ type TransferFilter struct {
 	Error string
 	// Started bounds the time at which it began.
 	Started Period
+	// Flow is the id of the process that the payment's instance runs, and Version one of its versions.
+	Flow    string
+	Version int32
+	// ByHolder lets PartyID be the beginning of a holder's name too. Names are personal data, so the caller checks who is searching.
+	ByHolder bool
+	// CreatedBy is the key, user or rail that has ordered a payment, such as key:shop.
+	CreatedBy string
+
+	andCollections bool
 }
 
 var transferList = listing[Transfer]{
@@ -89,17 +98,17 @@ var (
 // Transfers lists payments, or requests for them, without their steps. They are sorted by startedAt, endedAt, changedAt, amount,
 // state, transactionId, payer, payee or currency. No index has the end, the id or a party in order, so those sort all rows of the filter.
 func (s *Store) Transfers(ctx context.Context, f TransferFilter, p Page) (List[Transfer], error) {
-	return s.listTransfers(ctx, PaymentFilter{TransferFilter: f}, "", p)
+	return s.listTransfers(ctx, f, "", p)
 }
 
 // OwnedTransfers is [Store.Transfers], except that the filter's Tenant also selects the money that has come to it from a rail.
-func (s *Store) OwnedTransfers(ctx context.Context, f PaymentFilter, p Page) (List[Transfer], error) {
+func (s *Store) OwnedTransfers(ctx context.Context, f TransferFilter, p Page) (List[Transfer], error) {
 	owner := f.Tenant
 	f.Tenant = ""
 	return s.listTransfers(ctx, f, owner, p)
 }
 
-func (s *Store) listTransfers(ctx context.Context, f PaymentFilter, owner string, p Page) (List[Transfer], error) {
+func (s *Store) listTransfers(ctx context.Context, f TransferFilter, owner string, p Page) (List[Transfer], error) {
 	holder, err := s.takeHolder(ctx, &f)
 	if err != nil {
 		return List[Transfer]{}, err

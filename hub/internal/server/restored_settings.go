@@ -63,7 +63,7 @@ func lastApply(ctx context.Context, address string) (contract.OperatorAction, er
 	}
 	defer store.Close()
 	filter := ops.ActionFilter{State: string(contract.ActionStateDone), Kind: string(contract.ActionApplySettings)}
-	newest, err := ops.NewJournal(store).Actions(ctx, filter, ops.Page{Limit: 1})
+	newest, err := store.Actions(ctx, filter, ops.Page{Limit: 1})
 	if err != nil || len(newest.Items) == 0 {
 		return contract.OperatorAction{}, err
 	}

@@ -17,11 +17,11 @@ func actions(t *testing.T, store *ops.Store, before []record.Record) {
 		t.Helper()
 		send(t, store, s.records[sent:], func(int) bool { return true })
 		sent = len(s.records)
-		found, err := ops.NewJournal(store).Actions(t.Context(), ops.ActionFilter{By: "grace", Kind: "refund", Target: "aaaa1-0000"}, ops.Page{Total: true})
+		found, err := store.Actions(t.Context(), ops.ActionFilter{By: "grace", Kind: "refund", Target: "aaaa1-0000"}, ops.Page{Total: true})
 		if err != nil || found.Total != 1 || found.Items[0].Action.Reason != "paid twice" {
 			t.Fatalf("%+v %v", found, err)
 		}
-		recent, err := ops.NewJournal(store).Recent(t.Context(), s.now-1)
+		recent, err := store.Recent(t.Context(), s.now-1)
 		if err != nil || len(recent.Actions) != 1 || recent.Actions[0].State != string(found.Items[0].State) {
 			t.Errorf("lately: %+v %v", recent, err)
 		}

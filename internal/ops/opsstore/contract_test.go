@@ -26,7 +26,7 @@ import (
 // partsOf returns every type through which a store is used.
 func partsOf(s *ops.Store) []any {
 	return []any{
-		s, ops.NewJournal(s), ops.NewBatches(s), ops.NewBookings(s), ops.NewBreakCases(s), ops.NewDays(s), ops.NewEventLog(s),
+		s, ops.NewBatches(s), ops.NewBookings(s), ops.NewBreakCases(s), ops.NewDays(s), ops.NewEventLog(s),
 		ops.NewFinder(s), ops.NewOpenWork(s), ops.NewModels(s), ops.NewPaymentRecords(s), ops.NewReconciliations(s), ops.NewStatements(s),
 		ops.NewWorkNotices(s),
 		ops.WebhookQueue{Store: s, Tenant: "green", Webhook: "hook"},

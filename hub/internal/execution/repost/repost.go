@@ -124,7 +124,7 @@ func (f *finder) require(ctx context.Context, reference ams.Reference) error {
 func (f *finder) actions(ctx context.Context, kinds ...contract.ActionKind) (all []ops.Action, _ error) {
 	for _, kind := range kinds {
 		for page, more := (ops.Page{Limit: pageSize}), true; more; more = page.After != "" {
-			found, err := ops.NewJournal(f.Store).Actions(ctx, ops.ActionFilter{Kind: string(kind)}, page)
+			found, err := f.Store.Actions(ctx, ops.ActionFilter{Kind: string(kind)}, page)
 			if err != nil {
 				return nil, err
 			}

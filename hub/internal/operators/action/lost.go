@@ -67,7 +67,7 @@ func (s *Service) LostSince(ctx context.Context, old *ops.Store, since time.Time
 
 func changedSince(ctx context.Context, store *ops.Store, since time.Time) (changed []ops.Action, err error) {
 	for page := (ops.Page{Sort: "changedAt", Limit: 200}); ; {
-		found, err := ops.NewJournal(store).Actions(ctx, ops.ActionFilter{}, page)
+		found, err := store.Actions(ctx, ops.ActionFilter{}, page)
 		if err != nil {
 			return nil, err
 		}

@@ -27,7 +27,7 @@ func (s *Service) checkNotPending(ctx context.Context, a contract.OperatorAction
 			continue
 		}
 		filter := ops.ActionFilter{State: string(contract.ActionStateWaiting), Kind: string(a.Kind), Target: name}
-		waiting, err := ops.NewJournal(s.Store).Actions(ctx, filter, ops.Page{Limit: 1})
+		waiting, err := s.Store.Actions(ctx, filter, ops.Page{Limit: 1})
 		if err != nil {
 			return err
 		}

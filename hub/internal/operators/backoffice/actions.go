@@ -23,7 +23,7 @@ func (a *API) listActions(r *request) (any, error) {
 	default:
 		filter.By = r.actor
 	}
-	return ops.NewJournal(a.store).Actions(ctx, filter, q.page)
+	return a.store.Actions(ctx, filter, q.page)
 }
 
 // showAction serves GET /api/v1/actions/{id}, as the engine knows it now.

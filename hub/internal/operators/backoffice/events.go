@@ -80,7 +80,7 @@ func (l *listener) listen(r *http.Request, since time.Time) {
 	last := l.a.now()
 	for !l.gone {
 		now := l.a.now()
-		recent, err := ops.NewJournal(l.a.store).Recent(r.Context(), since.Add(-lookBack).UnixMilli())
+		recent, err := l.a.store.Recent(r.Context(), since.Add(-lookBack).UnixMilli())
 		if err == nil {
 			since = now
 			if recent = l.fresh(recent, now); !recent.Empty() {

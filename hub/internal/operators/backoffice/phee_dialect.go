@@ -44,7 +44,7 @@ func (a *pheeAPI) list(r *request, f ops.TransferFilter, page ops.Page, deadline
 	for {
 		found, err := a.store.TransfersAndCollections(r.Context(), f, page)
 		if err == nil {
-			err = a.imports.fill(r.Context(), &found, ops.PaymentFilter{TransferFilter: f}, page)
+			err = a.imports.fill(r.Context(), &found, f, page)
 		}
 		if err != nil || len(found.Items) > 0 || r.dialect == nil || f.TransactionID+f.Reference == "" {
 			return found, err

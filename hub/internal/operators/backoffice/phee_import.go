@@ -98,13 +98,13 @@ func (i importedPayments) explain(r *http.Request, err error) error {
 }
 
 // fill completes a first page that is empty, if its filter has nothing but one id and a tenant.
-func (i importedPayments) fill(ctx context.Context, list *ops.List[ops.Transfer], f ops.PaymentFilter, page ops.Page) error {
-	byID := ops.TransferFilter{Tenant: f.Tenant, AnyTenant: f.AnyTenant, TransactionID: f.TransactionID, Requests: f.Requests}
+func (i importedPayments) fill(ctx context.Context, list *ops.List[ops.Transfer], f ops.TransferFilter, page ops.Page) error {
+	byID := ops.TransferFilter{Tenant: f.Tenant, AnyTenant: f.AnyTenant, TransactionID: f.TransactionID, Requests: f.Requests, ByHolder: f.ByHolder}
 	if f.TransactionID == "" {
 		byID.CorrelationID = f.CorrelationID
 	}
 	isFirstPage := page.After == "" && page.Before == "" && page.Offset == 0
-	if len(list.Items) > 0 || !isFirstPage || !reflect.DeepEqual(f, ops.PaymentFilter{TransferFilter: byID, ByHolder: f.ByHolder}) {
+	if len(list.Items) > 0 || !isFirstPage || !reflect.DeepEqual(f, byID) {
 		return nil
 	}
 	found, err := i.find(ctx, cmp.Or(f.Tenant, f.AnyTenant), f.TransactionID, f.CorrelationID)

@@ -96,7 +96,7 @@ func (a *transferAPI) actionsAbout(ctx context.Context, id string, instances []o
 	}
 	all := []ops.Action{}
 	for _, target := range targets {
-		found, err := ops.NewJournal(a.store).Actions(ctx, ops.ActionFilter{Target: target}, ops.Page{})
+		found, err := a.store.Actions(ctx, ops.ActionFilter{Target: target}, ops.Page{})
 		if err != nil {
 			return nil, err
 		}

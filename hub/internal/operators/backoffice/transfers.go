@@ -61,7 +61,7 @@ func (a *transferAPI) listTransfers(r *request) (any, error) {
 }
 
 // filterOf reads the filter of payments. A creator without a prefix, such as key: or session:, is the name or the id of an API key.
-func (a *transferAPI) filterOf(ctx context.Context, q parameters) (ops.PaymentFilter, error) {
+func (a *transferAPI) filterOf(ctx context.Context, q parameters) (ops.TransferFilter, error) {
 	f, err := q.transfers(ctx)
 	f.CreatedBy = q.Get("createdBy")
 	if err == nil && f.CreatedBy != "" && f.CreatedBy != "anonymous" && !strings.Contains(f.CreatedBy, ":") {
@@ -71,8 +71,8 @@ func (a *transferAPI) filterOf(ctx context.Context, q parameters) (ops.PaymentFi
 }
 
 // transfers reads the filter of payments. Several states are separated by commas.
-func (q parameters) transfers(ctx context.Context) (f ops.PaymentFilter, err error) {
-	f.TransferFilter = ops.TransferFilter{
+func (q parameters) transfers(ctx context.Context) (f ops.TransferFilter, err error) {
+	f = ops.TransferFilter{
 		Tenant: q.Get("tenant"), PayeeTenant: q.Get("payeeTenant"), AnyTenant: q.Get("anyTenant"), ClientRef: q.Get("clientRefId"),
 		CorrelationID: q.Get("clientCorrelationId"), BatchID: q.Get("batchId"), Reference: q.Get("reference"),
 		PayerID: q.Get("payer"), PayeeID: q.Get("payee"), PartyID: q.Get("party"), Amount: q.Get("amount"), Currency: q.Get("currency"), Error: q.Get("error"),

@@ -73,7 +73,7 @@ func (a *transferAPI) exportTransfers(r *request) (any, error) {
 }
 
 // writeTransfers holds one page at a time, so a download may have any length.
-func (a *transferAPI) writeTransfers(ctx context.Context, w io.Writer, f ops.PaymentFilter, page ops.List[ops.Transfer]) error {
+func (a *transferAPI) writeTransfers(ctx context.Context, w io.Writer, f ops.TransferFilter, page ops.List[ops.Transfer]) error {
 	out := csv.NewWriter(w)
 	if err := out.Write(transferColumns); err != nil {
 		return err

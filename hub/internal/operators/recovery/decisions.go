@@ -32,7 +32,7 @@ func (r *run) recoverCancellations(ctx context.Context) error {
 // recoverRefusals ends the actions that waited for an approval at the backup and were then refused.
 func (r *run) recoverRefusals(ctx context.Context) error {
 	for _, state := range []contract.ActionState{contract.ActionStateRefused, contract.ActionStateCancelled} {
-		err := eachItem(ctx, ops.NewJournal(r.old).Actions, ops.ActionFilter{State: string(state)}, func(a ops.Action) error {
+		err := eachItem(ctx, r.old.Actions, ops.ActionFilter{State: string(state)}, func(a ops.Action) error {
 			if a.ChangedAt < r.period().From {
 				return nil
 			}
@@ -50,7 +50,7 @@ func (r *run) recoverPauses(ctx context.Context) error {
 	last := map[payment.Place]ops.Action{}
 	for _, kind := range []contract.ActionKind{contract.ActionResumeRail, contract.ActionPauseRail} {
 		filter := ops.ActionFilter{State: string(contract.ActionStateDone), Kind: string(kind)}
-		err := eachItem(ctx, ops.NewJournal(r.old).Actions, filter, func(a ops.Action) error {
+		err := eachItem(ctx, r.old.Actions, filter, func(a ops.Action) error {
 			for _, t := range a.Action.Targets {
 				if at := (payment.Place{Tenant: t.Tenant, Rail: t.Rail}); a.ChangedAt >= max(last[at].ChangedAt, r.period().From) {
 					last[at] = a

@@ -13,7 +13,7 @@ import (
 func (r *run) recoverKeys(ctx context.Context) error {
 	store := apikeys.NewStore(r.engine, time.Now)
 	for _, kind := range []contract.ActionKind{contract.ActionIssueKey, contract.ActionRotateKey, contract.ActionRevokeKey} {
-		err := eachItem(ctx, ops.NewJournal(r.old).Actions, ops.ActionFilter{Kind: string(kind)}, func(a ops.Action) error {
+		err := eachItem(ctx, r.old.Actions, ops.ActionFilter{Kind: string(kind)}, func(a ops.Action) error {
 			// A revocation may have taken effect although the store lacks its result.
 			mayHaveRevoked := kind == contract.ActionRevokeKey && a.State == contract.ActionStateRunning
 			if a.ChangedAt < r.period().From || a.State != contract.ActionStateDone && !mayHaveRevoked {

@@ -23,7 +23,7 @@ func (r *run) recoverSettings(ctx context.Context) error {
 	latest := history.Latest()
 	var lost []contract.OperatorAction
 	filter := ops.ActionFilter{State: string(contract.ActionStateDone), Kind: string(contract.ActionApplySettings)}
-	err = eachItem(ctx, ops.NewJournal(r.old).Actions, filter, func(a ops.Action) error {
+	err = eachItem(ctx, r.old.Actions, filter, func(a ops.Action) error {
 		if a.ChangedAt >= r.period().From && a.Action.At.After(latest.RequestedAt) {
 			lost = append(lost, a.Action)
 		}

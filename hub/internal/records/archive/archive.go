@@ -172,7 +172,7 @@ func (a *Archive) FailedActions(ctx context.Context, id string) (actions []ops.A
 	}
 	filter := ops.ActionFilter{State: string(contract.ActionStateFailed), Target: id}
 	for page := (ops.Page{}); ; {
-		found, err := ops.NewJournal(a.store).Actions(ctx, filter, page)
+		found, err := a.store.Actions(ctx, filter, page)
 		if err != nil {
 			return nil, unavailable(err)
 		}

@@ -238,7 +238,7 @@ func (e *Exporter) publishActions(ctx context.Context) error {
 		return nil
 	}
 	for page, more := (ops.Page{Sort: "changedAt"}), true; more; { // newest first
-		list, err := ops.NewJournal(e.config.Store).Actions(ctx, ops.ActionFilter{}, page)
+		list, err := e.config.Store.Actions(ctx, ops.ActionFilter{}, page)
 		if err = cmp.Or(err, e.checkStore(ctx)); err != nil {
 			return err
 		}

@@ -182,7 +182,7 @@ func (k *Kinds) recheck(ctx context.Context, a contract.OperatorAction, t contra
 		}
 	}
 	filter := ops.ActionFilter{State: string(contract.ActionStateRunning), Kind: string(contract.ActionBook), Target: t.Break}
-	running, err := ops.NewJournal(k.Store).Actions(ctx, filter, ops.Page{})
+	running, err := k.Store.Actions(ctx, filter, ops.Page{})
 	if err != nil {
 		return "", err
 	}

@@ -46,7 +46,7 @@ func (k *Kinds) Calendar(ctx context.Context, tenant string) (*dayclose.Calendar
 // PendingSignature returns the action that waits to sign a day of the tenant, or nil.
 func (k *Kinds) PendingSignature(ctx context.Context, tenant string) (*ops.Action, error) {
 	filter := ops.ActionFilter{State: string(contract.ActionStateWaiting), Kind: string(contract.ActionSignDay)}
-	waiting, err := ops.NewJournal(k.Store).Actions(ctx, filter, ops.Page{Limit: 1000})
+	waiting, err := k.Store.Actions(ctx, filter, ops.Page{Limit: 1000})
 	for i, a := range waiting.Items {
 		if targets := a.Action.Targets; len(targets) == 1 && targets[0].Tenant == tenant {
 			return &waiting.Items[i], nil
