@@ -17,7 +17,7 @@ type Range struct{ Oldest, Newest int }
 func Known() Range { return Range{Oldest: 1, Newest: 9} }
 
 // OldestWritten is the oldest data format at which this program executes commands. Older data is read, and raised before the first command.
-const OldestWritten = 8
+const OldestWritten = 9
 
 // Check is an *UnreadableError where the program does not read the format that something has. version is one of payhub that reads
 // it, "": nobody has said.

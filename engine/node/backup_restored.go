@@ -1,7 +1,6 @@
 package node
 
 import (
-	"cmp"
 	"errors"
 	"io/fs"
 	"os"
@@ -75,10 +74,8 @@ func (n *Node) formedFrom(c *placement.Configuration) *placement.Configuration {
 // firstFormat is the data format that the cluster is formed with. A restored cluster keeps that of its backup if this program writes it,
 // so that a restore does not end the rollback of an upgrade.
 func (n *Node) firstFormat() int {
-	if note := n.backups.restored; note != nil {
-		if format := cmp.Or(note.DataFormat, dataformat.OldestWritten); format >= dataformat.OldestWritten {
-			return format
-		}
+	if note := n.backups.restored; note != nil && note.DataFormat >= dataformat.OldestWritten {
+		return note.DataFormat
 	}
 	return dataformat.Known().Newest
 }

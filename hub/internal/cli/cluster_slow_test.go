@@ -15,7 +15,7 @@ func TestTheClusterIsOperatedFromTheCommandLine(t *testing.T) {
 	}{
 		{"cluster status", 0, []string{
 			"version 1; new instances go to 2 partition(s)", "0     a     active  up        1(4) 2(1)",
-			"3     b     active  not seen", "data format 8; the queried node reads 9 (run payhub cluster raise-format",
+			"3     b     active  not seen", "data format 9; the queried node reads 10 (run payhub cluster raise-format",
 		}},
 		{"cluster status -o json", 0, []string{`"coordinator": "0-g"`}},
 		{"cluster plan --partitions 3", 0, []string{"not started", "PARTITION_BOOTSTRAP node", "UPDATE_ROUTING to 3 partitions", "afterwards:"}},
@@ -31,7 +31,7 @@ func TestTheClusterIsOperatedFromTheCommandLine(t *testing.T) {
 		{"cluster move --partition 1", 2, []string{"--partition, --from and --to are needed"}},
 		{"cluster repair --partition 1 --node 0", 0, []string{"PARTITION_LEAVE node 0", "node 0 is out of partition 1; start it now", "PARTITION_JOIN node 0", "is done"}},
 		{"cluster repair --node 0", 2, []string{"--partition and --node are needed"}},
-		{"cluster raise-format", 0, []string{"UPDATE_FORMAT to data format 9", "is done"}},
+		{"cluster raise-format", 0, []string{"UPDATE_FORMAT to data format 10", "is done"}},
 		{"cluster cancel", 1, []string{"payhub: cluster cancel: change 0 is not under way"}},
 		{"cluster recover", 2, []string{"either --lost-zone or --lost-nodes is needed"}},
 		{"cluster recover --lost-zone b --lost-nodes 2", 2, []string{"either --lost-zone or --lost-nodes is needed"}},

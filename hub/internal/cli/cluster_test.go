@@ -35,14 +35,14 @@ func newFakeCluster(t *testing.T) *fakeCluster {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c.Format = 8
+	c.Format = 9
 	return &fakeCluster{now: c}
 }
 
 func (f *fakeCluster) Status(context.Context) (enginenode.Status, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	s := enginenode.Status{Configuration: f.now, Reads: 9, Coordinator: "0-g", Seen: []string{"0-g", "1-g", "2-g"}}
+	s := enginenode.Status{Configuration: f.now, Reads: 10, Coordinator: "0-g", Seen: []string{"0-g", "1-g", "2-g"}}
 	if f.now.Change != nil {
 		s.Progress = &enginenode.Progress{Behind: 7}
 		next, err := f.now.Complete(f.now.Change.Done, 2000)

@@ -37,7 +37,7 @@ func (g Grant) IsOfAgreement() bool {
 	return isAgreementParty(g.From.Party) || isAgreementParty(g.To.Party)
 }
 
-func isAgreementParty(end any) bool {
+func isAgreementParty(end string) bool {
 	return end == contract.VarHolder || end == contract.VarCounterparty
 }
 

@@ -4,7 +4,6 @@ import (
 	"maps"
 	"reflect"
 	"slices"
-	"strings"
 )
 
 // Hooks are a tenant's bindings for screening, fees and limits, further payments, and notification.
@@ -74,47 +73,4 @@ func (t Tenant) FeeAccounts() []string {
 		accounts = slices.AppendSeq(accounts, maps.Values(entry.Accounts))
 	}
 	return accounts
-}
-
-// ProductKeys lists the settings of a document that a program of data format 8 cannot read. That includes a list with one entry.
-func (d Document) ProductKeys() (paths []string) {
-	for _, entry := range d {
-		for _, role := range []string{"payer", "payee"} {
-			hooks, _ := memberAt(entry, "hooks", role).(map[string]any)
-			for _, name := range slices.Sorted(maps.Keys(hooks)) {
-				_, isList := hooks[name].([]any)
-				isNamedFee := memberAt(hooks[name], "id") != nil || memberAt(hooks[name], "accounts") != nil
-				if isList || isNamedFee || strings.EqualFold(name, "committed") {
-					paths = append(paths, idOf(entry)+".hooks."+role+"."+name)
-				}
-			}
-		}
-		grants, _ := memberAt(entry, "grants").([]any)
-		if slices.ContainsFunc(grants, func(grant any) bool { return memberAt(grant, "limit", "period") == "ever" }) {
-			paths = append(paths, idOf(entry)+".grants with period: ever")
-		}
-		if slices.ContainsFunc(grants, namesAgreementParty) {
-			paths = append(paths, idOf(entry)+".grants with holder or counterparty")
-		}
-	}
-	return paths
-}
-
-func namesAgreementParty(grant any) bool {
-	ends := []any{memberAt(grant, "from"), memberAt(grant, "from", "party"), memberAt(grant, "to"), memberAt(grant, "to", "party")}
-	return slices.ContainsFunc(ends, isAgreementParty)
-}
-
-// memberAt follows some keys, in any case as the decoder does. It returns nil if there is no such value.
-func memberAt(value any, keys ...string) any {
-	for _, key := range keys {
-		object, _ := value.(map[string]any)
-		value = nil
-		for name, member := range object {
-			if strings.EqualFold(name, key) {
-				value = member
-			}
-		}
-	}
-	return value
 }

@@ -68,7 +68,7 @@ func (b *bindings) logFlows() {
 func (b *bindings) reload() {
 	n := b.node
 	changed, err := rebind(n, b.tenants, func(ctx context.Context, next *tenant.Directory) error {
-		return errors.Join(b.starter.CheckFormat(ctx, next.All()...), checkNewHooks(ctx, b.store, b.tenants, next))
+		return checkNewHooks(ctx, b.store, b.tenants, next)
 	})
 	if err != nil {
 		text := "the tenants' bindings were not reloaded, and the previous ones stay in use: " + err.Error()
@@ -133,9 +133,6 @@ func rebind(n *node, tenants *tenant.Directory, check func(context.Context, *ten
 func (b *bindings) obstacles(ctx context.Context, t tenant.Tenant) (reasons []string) {
 	if err := b.starter.CheckUpToDate(t.ID); err != nil {
 		reasons = append(reasons, err.Error())
-	}
-	if unbound, is := errors.AsType[*hooks.BindingError](b.starter.CheckFormat(ctx, t)); is {
-		reasons = append(reasons, unbound.Reason)
 	}
 	for _, purpose := range retiredPurposes {
 		if unbound, is := errors.AsType[*hooks.BindingError](b.starter.RequireBinding(ctx, t, purpose)); is {

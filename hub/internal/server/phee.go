@@ -3,7 +3,6 @@ package server
 import (
 	"cmp"
 	"context"
-	"errors"
 	"os"
 	"slices"
 	"strings"
@@ -18,7 +17,6 @@ import (
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/internal/records/restored"
-	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/phee"
 	"github.com/payhub/payhub/internal/phee/dialect"
 	"github.com/payhub/payhub/internal/phee/mojaloop"
@@ -72,18 +70,6 @@ func usesPheeFlows(t config.Tenant) bool {
 // importers lists the tenants that have payments from Payment Hub EE.
 func importers(tenants []config.Tenant) []string {
 	return tenantIDs(slices.DeleteFunc(slices.Clone(tenants), func(t config.Tenant) bool { return !t.ImportedPayments }))
-}
-
-// checkImportFormat keeps importedPayments out of the log while a node of an earlier release, which rejects the setting, may read it.
-func checkImportFormat(ctx context.Context, client *sdk.Client, tenants []config.Tenant) error {
-	if len(importers(tenants)) == 0 {
-		return nil
-	}
-	isUpgraded, err := client.WritesFormat(ctx, payment.CurrentFormat)
-	if err == nil && !isUpgraded {
-		return errors.New("importedPayments needs the newest data format: first run payhub cluster raise-format")
-	}
-	return err
 }
 
 // schemeServer serves the switch's requests to a tenant.
@@ -147,14 +133,4 @@ func declaredMoneyJobs(tenants *tenant.Directory) (jobTypes []string) {
 		}
 	}
 	return jobTypes
-}
-
-// checkDeclarationsFormat rejects settings that the previous release could not read after a rollback.
-func checkDeclarationsFormat(ctx context.Context, h *Host, tenants *tenant.Directory) error {
-	for _, t := range tenants.All() {
-		if _, err := intake.MayDeclare(ctx, h.Client, t); err != nil {
-			return err
-		}
-	}
-	return nil
 }

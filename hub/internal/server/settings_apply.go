@@ -27,9 +27,6 @@ func (f *follower) Propose(ctx context.Context, c settings.Change) (settings.Cha
 	if err := next.CheckReferences(settingsKinds); err != nil {
 		return c, f.reject(err)
 	}
-	if err := f.checkFormat(ctx, next); err != nil {
-		return c, err
-	}
 	history, err := f.History(ctx)
 	if err != nil {
 		return c, err
@@ -105,9 +102,6 @@ func (f *follower) checkOffline(ctx context.Context, next config.Document, allow
 func (f *follower) checkTransition(ctx context.Context, next *Host, allowMove bool) error {
 	current := f.current.Load()
 	tenants, err := tenantsOf(next.node, next.Hub.Tenants)
-	if err == nil {
-		err = checkImportFormat(ctx, current.Client, next.Hub.Tenants)
-	}
 	if err != nil {
 		return err
 	}
@@ -115,7 +109,7 @@ func (f *follower) checkTransition(ctx context.Context, next *Host, allowMove bo
 	wrong = append(wrong, checkNewGrants(current.Host, next, func(_ string, g config.Grant) error {
 		return checkGrantedProcess(ctx, current.Host, g)
 	}))
-	wrong = append(wrong, checkRemovedGrants(ctx, f.store, current.Host, next), checkDeclarationsFormat(ctx, current.Host, tenants))
+	wrong = append(wrong, checkRemovedGrants(ctx, f.store, current.Host, next))
 	planned := &bindings{tenants: tenants, store: f.store, starter: current.starter}
 	for _, warning := range planned.addedWarnings(ctx, current.listWarnings()) {
 		wrong = append(wrong, errors.New(warning))

@@ -10,7 +10,6 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/platform/transient"
 )
 
@@ -98,11 +97,7 @@ func (s Store) validate(ctx context.Context, tenant string, part Part) error {
 			return fmt.Errorf("%w: row %d: %w", ErrRejected, i+1, err)
 		}
 	}
-	isUpgraded, err := s.Engine.WritesFormat(ctx, payment.CurrentFormat)
-	if err == nil && !isUpgraded {
-		return fmt.Errorf("%w: a node of an earlier release would pay the repeats, so first run payhub cluster raise-format", ErrRejected)
-	}
-	return err
+	return nil
 }
 
 func (s Store) create(ctx context.Context, key sdk.OnceKey, variables any) (instance int64, err error) {

@@ -13,13 +13,14 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/payhub/payhub/engine/dataformat"
 	"github.com/payhub/payhub/engine/gateway/actuator"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/operators/backoffice"
 	"github.com/payhub/payhub/internal/ops"
 )
 
-var released, current = program{"1.0.0", 8}, program{"1.1.0", 9}
+var released, current = program{"1.0.0", dataformat.OldestWritten}, program{"1.1.0", dataformat.OldestWritten + 1}
 
 const (
 	startTime    = 5 * time.Second
@@ -61,7 +62,7 @@ type fakeCluster struct {
 type killed struct{}
 
 func newFake(t *testing.T) *fakeCluster {
-	c := &fakeCluster{t: t, format: 8, factor: 3, result: contract.ActionStateDone}
+	c := &fakeCluster{t: t, format: dataformat.OldestWritten, factor: 3, result: contract.ActionStateDone}
 	for id := range 3 {
 		started := time.Now().Add(time.Duration(id-10) * time.Hour)
 		c.nodes = append(c.nodes, &fakeNode{runs: released, installed: released, started: started, data: "old"})

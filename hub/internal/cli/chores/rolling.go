@@ -120,7 +120,8 @@ func memberIDs(t actuator.Topology) (ids []int32) {
 // checkShape finds what no waiting repairs.
 func (r *rolling) checkShape(t actuator.Topology) error {
 	if r.isUpgrade() && t.DataFormat < dataformat.OldestWritten {
-		return fmt.Errorf("a cluster on data format %d must be upgraded as a whole, as docs/guides/operate/cluster.md describes", t.DataFormat)
+		return fmt.Errorf("a cluster on data format %d must be upgraded as a whole, unless payhub cluster raise-format can first raise it "+
+			"to %d: see docs/guides/operate/cluster.md", t.DataFormat, dataformat.OldestWritten)
 	}
 	replicas := map[int32]int{}
 	for _, b := range t.Brokers {

@@ -12,6 +12,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/payhub/payhub/engine/dataformat"
 	"github.com/payhub/payhub/engine/gateway/actuator"
 )
 
@@ -59,7 +60,7 @@ func TestAnUpgradeStopsAtTheFirstProblem(t *testing.T) {
 		"step 1 of 6: after 2m0s":   {harm: func(c *fakeCluster) { c.nodes[1].started, c.nodes[2].started = time.Time{}, time.Time{} }},
 		"change 7":                  {harm: func(c *fakeCluster) { c.change = &actuator.PendingChange{ID: 7} }},
 		"--accept downtime":         {harm: func(c *fakeCluster) { c.factor = 2 }},
-		"upgraded as a whole":       {harm: func(c *fakeCluster) { c.format = 7 }},
+		"upgraded as a whole":       {harm: func(c *fakeCluster) { c.format-- }},
 		"node 3 is a member":        {harm: func(c *fakeCluster) { c.nodes = append(c.nodes, c.nodes[0]) }},
 		"--accept no-backup":        {harm: func(c *fakeCluster) { c.failing = "back up" }},
 		"node 1 was not stopped":    {func(c *fakeCluster) { c.failing = "install 1" }, []int{0}},
@@ -80,7 +81,7 @@ func TestAnUpgradeStopsAtTheFirstProblem(t *testing.T) {
 					t.Errorf("%s: the calls are %q, want restarts of %v", want, cluster.calls, c.restarted)
 				}
 			}
-			cluster.nodes, cluster.change, cluster.factor, cluster.format, cluster.failing = cluster.nodes[:3], nil, 3, 8, ""
+			cluster.nodes, cluster.change, cluster.factor, cluster.format, cluster.failing = cluster.nodes[:3], nil, 3, dataformat.OldestWritten, ""
 			for _, n := range cluster.nodes {
 				n.startsBadly = ""
 			}

@@ -24,7 +24,7 @@ type flowVersion struct {
 	Outcomes *ops.Outcomes `json:"outcomes,omitempty"`
 }
 
-// withOutcomes reads those of the first versions. It warns if it cannot, because a hub of an earlier release has none.
+// withOutcomes reads those of the first versions. It only warns if it cannot, so that a slow store does not hide the versions.
 func withOutcomes(ctx context.Context, a *kit.App, definitions []ops.Definition, compared int) []flowVersion {
 	versions := make([]flowVersion, len(definitions))
 	for i, d := range definitions {

@@ -90,9 +90,7 @@ func (a *App) Perform(ctx context.Context, what, path string, o ActionFlags, bod
 			if p.Approval {
 				fmt.Fprintln(w, "the action needs an approval")
 			}
-			if p.ID != "" { // A hub of the last release has none.
-				fmt.Fprintln(w, "to confirm exactly this, replace --dry-run with --preview "+p.ID)
-			}
+			fmt.Fprintln(w, "to confirm exactly this, replace --dry-run with --preview "+p.ID)
 		})
 	}
 	var done ops.Action

@@ -34,7 +34,7 @@ func addLeaveOut(c *cobra.Command, rows *[]int) {
 	c.Flags().IntSliceVar(rows, "leave-out", nil, "numbers of the rows of a batch that are not paid, such as 3,17")
 }
 
-// withoutRows returns the body of an approval. It names no rows unless there are some, because a hub of the last release knows none.
+// withoutRows returns the body of an approval. It has no leaveOut without rows, because a rejection has no such field.
 func withoutRows(rows []int) map[string]any {
 	if len(rows) == 0 {
 		return map[string]any{}

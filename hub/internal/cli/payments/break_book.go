@@ -32,23 +32,16 @@ func breakBookCommand(a *kit.App) *cobra.Command {
 	}
 	var paymentIDs idList
 	flags.Var(&paymentIDs, "payment", "return: the payment's id; match: the ids of the payments, with commas between them")
-	charge := flags.String("charge", "", "match: what the provider has kept of the payments")
-	suggested := flags.Bool("suggested", false, "match: take all suggested matches of the break's day and rail")
+	body["charge"] = flags.String("charge", "", "match: what the provider has kept of the payments")
+	body["suggested"] = flags.Bool("suggested", false, "match: take all suggested matches of the break's day and rail")
 	_ = c.MarkFlagRequired("as") // the flag is defined above
 	o.AddTo(c)
 	c.RunE = func(c *cobra.Command, args []string) error {
 		body["ids"] = args
-		// An earlier release rejects the fields of a set, and suggested.
 		if len(paymentIDs) > 1 {
 			body["transactionIds"] = paymentIDs
 		} else {
 			body["transactionId"] = paymentIDs.String()
-		}
-		if *charge != "" {
-			body["charge"] = *charge
-		}
-		if *suggested {
-			body["suggested"] = true
 		}
 		return a.Perform(c.Context(), "break book", breaksPath+"/book", o, body)
 	}

@@ -60,7 +60,7 @@ func hasID(d ops.TransferDetails, text string) bool {
 	return slices.ContainsFunc(ids, func(id string) bool { return strings.EqualFold(id, text) })
 }
 
-// print adds the timeline. The state is printed without it too, because a hub of an earlier release has none.
+// print adds the timeline. If that cannot be read, the state is still printed, and marked as incomplete.
 func (s shownTransfer) print(ctx context.Context, a *kit.App) error {
 	if s.Details != nil && !s.Details.IsImported() {
 		call := kit.HTTPCall{Method: http.MethodGet, Path: "/api/v1/transfers/" + strconv.FormatInt(s.Details.InstanceKey, 10) + "/timeline"}

@@ -16,6 +16,7 @@ import (
 	"google.golang.org/grpc/test/bufconn"
 
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/engine/dataformat"
 	"github.com/payhub/payhub/engine/enginepb"
 	"github.com/payhub/payhub/engine/gatewaypb"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
@@ -35,6 +36,10 @@ type engine struct {
 
 	waiting   string // message name and key that a flow waits for
 	published string // variables of the message that it got
+}
+
+func (*engine) Describe(context.Context, *enginepb.DescribeRequest) (*enginepb.DescribeResponse, error) {
+	return &enginepb.DescribeResponse{DataFormat: dataformat.OldestWritten}, nil
 }
 
 type instance struct {

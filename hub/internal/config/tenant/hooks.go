@@ -83,14 +83,6 @@ func (t Tenant) BoundHooks(role string) (bound []contract.HookCall) {
 	return bound
 }
 
-// HasProducts reports whether the tenant's hooks need [payment.Ruleset.Products].
-func (t Tenant) HasProducts() bool {
-	hasAccounts := func(entry contract.FeesBinding) bool { return len(entry.Accounts) > 0 }
-	return len(t.FeeIDs()) > 0 || slices.ContainsFunc([]contract.RoleHooks{t.Hooks.Payer, t.Hooks.Payee}, func(h contract.RoleHooks) bool {
-		return len(h.Screening) > 1 || len(h.Notification) > 1 || len(h.Committed) > 0 || slices.ContainsFunc(h.Fees, hasAccounts)
-	})
-}
-
 func (t Tenant) checkHooks() error {
 	switch {
 	case t.Hooks.Payee.FeeAccount != "":

@@ -25,10 +25,7 @@ func Due(ctx context.Context, client *sdk.Client, tenants *tenant.Directory, ter
 		return payment.Due{}, err
 	}
 	terms.Rules = rules
-	calls, err := bind(tenants, new(sdk.Once), &terms)
-	if err != nil {
-		return payment.Due{}, err
-	}
+	calls := bind(tenants, new(sdk.Once), &terms)
 	due := payment.Due{Checks: terms.Checks, Calls: calls, FeeAccount: terms.FeeAccount, Rounding: terms.Rounding, MaxFees: terms.MaxFees}
 	due.Digest = hooks.Digest(calls)
 	if !terms.Reroute {

@@ -41,9 +41,7 @@ func (s *Starter) startEither(ctx context.Context, r Request) (sdk.Instance, boo
 	if err := checkDefaultSystems(s.tenants, r); err != nil {
 		return s.repeat(ctx, r.Once, err)
 	}
-	if r.Observed, err = r.Observed.withDeclarations(ctx, s.Client, owner); err != nil {
-		return s.repeat(ctx, r.Once, err)
-	}
+	r.Observed = r.Observed.withDeclarations(owner)
 	return s.withoutLegs(ctx, owner, r.Unprepared())
 }
 

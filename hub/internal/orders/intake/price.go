@@ -82,11 +82,8 @@ func (p Pricer) Refund(ctx context.Context, original *payment.Payment, planned p
 }
 
 func (p Pricer) price(ctx context.Context, flow string, terms payment.Terms) (Price, error) {
-	terms.Rules = payment.CurrentRules // Only the start rejects hooks that the data format cannot run yet.
-	calls, err := bind(p.Orders.Tenants, &sdk.Once{}, &terms)
-	if err != nil {
-		return Price{}, err
-	}
+	terms.Rules = payment.CurrentRules
+	calls := bind(p.Orders.Tenants, &sdk.Once{}, &terms)
 	bound := Price{Fees: []Fee{{Amount: terms.MaxFees, Account: terms.FeeAccount}}, IsBound: true}
 	if !hasLegs(flow) { // A tenant's own flow can add fees.
 		return bound, nil

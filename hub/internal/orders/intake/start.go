@@ -178,10 +178,7 @@ func (s *Starter) repeat(ctx context.Context, once sdk.Once, obstacle error) (sd
 // Prepare turns a start into that of a payment with legs. It completes the terms by the tenants' rules, and adds the hooks that they
 // have bound. It also returns the hooks that the payment has to pass.
 func Prepare(tenants *tenant.Directory, once sdk.Once, terms payment.Terms) (sdk.Once, []contract.HookCall, error) {
-	calls, err := bind(tenants, &once, &terms)
-	if err != nil {
-		return once, nil, err
-	}
+	calls := bind(tenants, &once, &terms)
 	if terms.CallbackToken == "" && onRail(terms) {
 		terms.CallbackToken = payment.CallbackToken(rand.Text())
 	}
@@ -199,7 +196,7 @@ func Prepare(tenants *tenant.Directory, once sdk.Once, terms payment.Terms) (sdk
 }
 
 // bind puts the tenants' settings into the terms, and returns the hooks that the payment has to pass.
-func bind(tenants *tenant.Directory, once *sdk.Once, terms *payment.Terms) ([]contract.HookCall, error) {
+func bind(tenants *tenant.Directory, once *sdk.Once, terms *payment.Terms) []contract.HookCall {
 	owner, _ := tenants.Get(terms.Owner())
 	var payer, payee tenant.Tenant
 	if terms.PayerRail == "" {
@@ -220,7 +217,7 @@ func bind(tenants *tenant.Directory, once *sdk.Once, terms *payment.Terms) ([]co
 	}
 	terms.TimeoutMillis = time.Duration(owner.Times.Answer).Milliseconds()
 	terms.FeeAccount, terms.Rounding = owner.FeeAccount(terms.PayerCurrency()), owner.Fees.Rounding
-	return calls, hooks.CheckRules(terms.Rules, payer, payee)
+	return calls
 }
 
 func onRail(t payment.Terms) bool { return t.PayerRail != "" || t.PayeeRail != "" }

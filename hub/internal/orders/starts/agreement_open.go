@@ -21,9 +21,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/internal/records/register"
 	"github.com/payhub/payhub/hub/internal/rules/grant"
-	"github.com/payhub/payhub/hub/internal/rules/hooks"
 	"github.com/payhub/payhub/hub/internal/rules/lookup"
-	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/entry"
 	"github.com/payhub/payhub/internal/payment/journal"
 	"github.com/payhub/payhub/internal/payment/public"
@@ -159,12 +157,6 @@ func isReserved(name string) bool {
 
 // admit checks a new agreement, and gives it the holder's account.
 func (a Agreements) admit(ctx context.Context, owner tenant.Tenant, subject entry.Subject) error {
-	switch isRaised, err := a.Client.WritesFormat(ctx, payment.CurrentFormat); {
-	case err != nil:
-		return err
-	case !isRaised:
-		return &hooks.BindingError{Reason: fmt.Sprintf("an agreement needs data format %d, and %s", payment.CurrentFormat, hooks.RaiseFormat)}
-	}
 	if err := a.Orders.CheckRecovered(ctx); err != nil {
 		return err
 	}

@@ -13,7 +13,6 @@ import (
 	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/internal/records/refund"
 	"github.com/payhub/payhub/hub/internal/rules/grant"
-	"github.com/payhub/payhub/hub/internal/rules/hooks"
 	"github.com/payhub/payhub/hub/internal/rules/velocity"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/entry"
@@ -130,8 +129,8 @@ func (n namedStart) submit(ctx context.Context, a authority, id string) error {
 	if !isGranted {
 		return reject(contract.CodeNotAdmitted, "the tenant has no grant %q for the process %s", n.request.Grant, n.job.ProcessID)
 	}
-	if err := n.checkUsable(ctx, g); err != nil {
-		return err
+	if !n.scope.Serves(g.Party()) {
+		return incident("the grant %s serves the %s, and this is a hook of the %s", g.Name, g.Party(), n.scope.Side)
 	}
 	terms, err := n.plan(g, id)
 	if err != nil {
@@ -155,21 +154,6 @@ func (n namedStart) submit(ctx context.Context, a authority, id string) error {
 		}
 		return a.reserve(ctx, Plan{Payer: terms.Legs[0], Start: *terms.Start})
 	})
-}
-
-// checkUsable raises an incident for a grant of the other side, and for one whose limit the cluster cannot store yet.
-func (n namedStart) checkUsable(ctx context.Context, g grant.Grant) error {
-	if !n.scope.Serves(g.Party()) {
-		return incident("the grant %s serves the %s, and this is a hook of the %s", g.Name, g.Party(), n.scope.Side)
-	}
-	if velocity.Period(g.Limit.Period) != velocity.Ever {
-		return nil
-	}
-	isRaised, err := n.Client.WritesFormat(ctx, payment.CurrentFormat)
-	if !isRaised && err == nil {
-		return incident("the grant %s has period: ever. That needs data format %d, and %s", g.Name, payment.CurrentFormat, hooks.RaiseFormat)
-	}
-	return err
 }
 
 // noteRejection lists the rejected start of a committed hook in its parent. It does nothing for any other job.

@@ -15,26 +15,13 @@ import (
 )
 
 const (
-	// pagedFormat is the data format that has brought the pages after the first. A node of an earlier one reads only page 0.
-	pagedFormat = 9
 	// pageBytes is the size from which a page is full. It bounds what each change and each poll reads.
 	pageBytes = 64 << 10
-	// firstPageBytes keeps page 0 within one message, with room for the revocation of all its keys.
-	firstPageBytes = 1500 << 10
 )
-
-// ErrNeedsFormat means that no key can be added until the upgrade is finished. A revocation still can.
-var ErrNeedsFormat = errors.New("this year's keys fill all that the cluster's data format can store")
-
-// Engine is what a store needs; *sdk.Client is one.
-type Engine interface {
-	register.Engine
-	WritesFormat(ctx context.Context, format int) (bool, error)
-}
 
 // Store reads and changes the keys. It keeps what it has read, and reads no full page again. It is safe for concurrent use.
 type Store struct {
-	engine Engine
+	engine register.Engine
 	now    func() time.Time
 	// lock guards the fields below. It is a channel, so that a caller can give up while another one waits for the engine.
 	lock  chan struct{}
@@ -45,7 +32,7 @@ type Store struct {
 
 // year is how far the pages of one year have been read.
 type year struct {
-	// first stays on page 0, which a node may append to until it has noticed the new data format. last moves through the others.
+	// first stays on page 0, which has no size limit and the changes from before data format 9. last moves through the others.
 	first, last cursor
 }
 
@@ -60,7 +47,7 @@ type cursor struct {
 var errSetBack = errors.New("the API keys were set back while they were read")
 
 // NewStore returns a store that has read nothing yet.
-func NewStore(engine Engine, now func() time.Time) *Store {
+func NewStore(engine register.Engine, now func() time.Time) *Store {
 	return &Store{engine: engine, now: now, lock: make(chan struct{}, 1)}
 }
 
@@ -88,33 +75,13 @@ func (s *Store) ReadTrusted(ctx context.Context) (keys []guard.Key, err error) {
 	return keys, err
 }
 
-// CheckRoom returns [ErrNeedsFormat] if no key can be added.
-func (s *Store) CheckRoom(ctx context.Context) error {
-	isPaged, err := s.engine.WritesFormat(ctx, pagedFormat)
-	if err != nil || isPaged {
-		return err
-	}
-	var size int
-	if err := s.view(ctx, func() { size = s.current.first.bytes }); err != nil || size <= firstPageBytes {
-		return err
-	}
-	return ErrNeedsFormat
-}
-
 // Apply makes the change of an action take effect at a time. It is idempotent.
 func (s *Store) Apply(ctx context.Context, a contract.OperatorAction, at time.Time) error {
 	change, err := ChangeOf(a)
 	if err != nil {
 		return err
 	}
-	isPaged, err := s.engine.WritesFormat(ctx, pagedFormat)
-	if err != nil {
-		return err
-	}
 	added := sdk.Append{Name: entryPrefix + a.ID, Variables: entry{change, at.UTC().Truncate(time.Second)}, Unique: true}
-	if !isPaged {
-		return s.registerOf(cursor{year: s.now().UTC().Year()}).Append(ctx, register.Pin(), added)
-	}
 	for {
 		var end cursor
 		var isApplied bool

@@ -3,7 +3,6 @@ package apikeys
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -19,7 +18,6 @@ import (
 // cluster has the journals of an engine, by their keys.
 type cluster struct {
 	t        *testing.T
-	format   int
 	now      time.Time
 	names    []string
 	journals map[string][]sdk.JournalEntry
@@ -29,15 +27,11 @@ type cluster struct {
 	beforeAppend func()
 }
 
-func newCluster(t *testing.T, format int) *cluster {
-	return &cluster{t: t, format: format, now: time.Date(2030, 6, 1, 0, 0, 0, 0, time.UTC), journals: map[string][]sdk.JournalEntry{}}
+func newCluster(t *testing.T) *cluster {
+	return &cluster{t: t, now: time.Date(2030, 6, 1, 0, 0, 0, 0, time.UTC), journals: map[string][]sdk.JournalEntry{}}
 }
 
 func (c *cluster) node() *Store { return NewStore(c, func() time.Time { return c.now }) }
-
-func (c *cluster) WritesFormat(_ context.Context, format int) (bool, error) {
-	return c.format >= format, nil
-}
 
 func (c *cluster) CreateOnce(_ context.Context, once sdk.Once) (sdk.Instance, bool, error) {
 	if c.journals[once.Key] == nil {
@@ -114,7 +108,7 @@ func (c *cluster) expect(on *Store, pairs ...string) {
 }
 
 func TestNoTenantUsesUpTheRoomOfAnotherAndAnIssueReadsNoMoreOverTime(t *testing.T) {
-	c := newCluster(t, pagedFormat)
+	c := newCluster(t)
 	writer, reader := c.node(), c.node()
 	c.issue(writer, "blue", "old")
 	var read [4]int
@@ -128,9 +122,6 @@ func TestNoTenantUsesUpTheRoomOfAnotherAndAnIssueReadsNoMoreOverTime(t *testing.
 	if read[3] > read[0]*3/2 {
 		t.Errorf("each 30 issues have read %v bytes", read)
 	}
-	if err := writer.CheckRoom(t.Context()); err != nil {
-		t.Error(err)
-	}
 	c.expect(reader, "old", Active)
 	c.issue(writer, "blue", "new", "old")
 	c.now = c.now.AddDate(0, 8, 0)
@@ -138,32 +129,21 @@ func TestNoTenantUsesUpTheRoomOfAnotherAndAnIssueReadsNoMoreOverTime(t *testing.
 	c.expect(reader, "old", Expired, "new", Active, "0-0", Revoked, "3-29", Active)
 }
 
-func TestAnEarlierReleaseGetsEveryChangeUntilTheFormatIsRaised(t *testing.T) {
-	c := newCluster(t, pagedFormat-1)
-	store := c.node()
-	for n := range 70 {
-		c.issue(store, "green", fmt.Sprint(n))
+func TestTheKeysOfDataFormat8StayOnTheFirstPage(t *testing.T) {
+	c := newCluster(t)
+	for n := range 3 {
+		c.issue(c.node(), "green", fmt.Sprint(n))
 	}
-	if err := store.CheckRoom(t.Context()); !errors.Is(err, ErrNeedsFormat) {
-		t.Errorf("a full register gets %v", err)
-	}
-	c.revoke(store, "1")
-	if names := slices.Collect(maps.Keys(c.journals)); !slices.Equal(names, []string{"2030"}) {
-		t.Errorf("the registers are %q, and d9c5d79a reads only that of the year", names)
-	}
+	c.journals = map[string][]sdk.JournalEntry{"2030": c.journals["2030/1"]}
 
-	c.format = pagedFormat
-	if err := store.CheckRoom(t.Context()); err != nil {
-		t.Error(err)
-	}
+	store := c.node()
+	c.revoke(store, "1")
 	c.issue(store, "green", "next", "2")
-	c.format-- // Another node has not noticed yet.
-	c.revoke(c.node(), "next")
-	c.expect(store, "0", Active, "1", Revoked, "2", Expired, "next", Revoked)
+	c.expect(c.node(), "0", Active, "1", Revoked, "2", Expired, "next", Active)
 }
 
 func TestARevocationIsNotAppendedToAPageThatReadersHaveLeft(t *testing.T) {
-	c := newCluster(t, pagedFormat)
+	c := newCluster(t)
 	other := c.node()
 	c.issue(other, "green", "leaked")
 	c.beforeAppend = func() {
@@ -177,7 +157,7 @@ func TestARevocationIsNotAppendedToAPageThatReadersHaveLeft(t *testing.T) {
 }
 
 func TestANodeThatOutlivesARestoreReadsTheKeysAgain(t *testing.T) {
-	c := newCluster(t, pagedFormat)
+	c := newCluster(t)
 	store := c.node()
 	c.issue(store, "green", "kept")
 	backup := maps.Clone(c.journals)

@@ -18,11 +18,6 @@ import (
 // CreateOnce is that of the client, with hooks.
 func (s *Starter) CreateOnce(ctx context.Context, once sdk.Once) (sdk.Instance, bool, error) {
 	once, calls, err := Attach(s.tenants, once)
-	if terms, isPayment := observedTerms(once); err == nil && isPayment {
-		payer, _ := s.tenants.Get(terms.Tenant)
-		payee, _ := s.tenants.Get(terms.PayeeTenant)
-		err = s.CheckFormat(ctx, payer, payee)
-	}
 	if err == nil {
 		err = s.CheckDeployed(ctx, calls)
 	}

@@ -2,7 +2,6 @@ package admin
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -65,11 +64,6 @@ func (k *Kinds) revocationEffect(change apikeys.Change, related []apikeys.Key) a
 
 // checkNewKey runs again after the approval, so that two waiting requests cannot both give a client its key.
 func (k *Kinds) checkNewKey(ctx context.Context, a contract.OperatorAction, change apikeys.Change, related []apikeys.Key) error {
-	if err := k.Keys.CheckRoom(ctx); errors.Is(err, apikeys.ErrNeedsFormat) {
-		return action.Conflict("finish the upgrade with payhub cluster raise-format", "%v", err)
-	} else if err != nil {
-		return err
-	}
 	for _, other := range related {
 		isClients := other.Name == change.Client && other.Tenants[0] == change.Tenant
 		isActive := apikeys.StateOf(other.Key, k.Actions.Now()) == apikeys.Active

@@ -91,8 +91,6 @@ func (k *Kinds) changeStatement(ctx context.Context, a contract.OperatorAction, 
 		return action.Failed("nothing has changed: %s", run.Error), nil
 	case run.Statement != nil:
 		return action.Succeeded("the statement is accepted, and the day's reconciliation is %s (run %s)", run.State, run.ID), nil
-	case run.Withdraws == nil:
-		return action.Failed("nothing is withdrawn, because a node of an earlier release has reconciled the day: finish the upgrade"), nil
 	}
 	return action.Succeeded("the statement is withdrawn, and the day's reconciliation is %s", run.State), nil
 }

@@ -97,9 +97,6 @@ func (k *Kinds) leaveOut(ctx context.Context, s *batch.Summary, numbers []int) e
 	if len(numbers) == 0 || s.Status != batch.Held {
 		return nil
 	}
-	if err := k.checkFormat(ctx, "leaveOut"); err != nil {
-		return err
-	}
 	order, _, err := batch.Submitted(ctx, k.Engine, s.PayerFSP, s.BatchID)
 	if err != nil {
 		return err

@@ -14,7 +14,6 @@ import (
 	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/internal/orders/returns"
 	"github.com/payhub/payhub/internal/ops"
-	"github.com/payhub/payhub/internal/payment"
 )
 
 // Kinds declares the actions of this package.
@@ -55,19 +54,6 @@ func (k *Kinds) All() []action.Declaration {
 		k.Decide(), k.Refund(), k.Assign(), k.Return(), k.ApproveBatch(), k.ApproveNewRows(),
 		k.Correct(), k.RecoverReceivable(), k.WriteOff(),
 	}
-}
-
-// checkFormat rejects a field of a request that a node of the last release would ignore, as long as such a node may run the action.
-func (k *Kinds) checkFormat(ctx context.Context, field string) error {
-	if k.Client == nil {
-		return errNoTenants
-	}
-	isRaised, err := k.Client.WritesFormat(ctx, payment.CurrentFormat)
-	if err != nil || isRaised {
-		return err
-	}
-	return action.Conflict("finish the upgrade with payhub cluster raise-format", "%s needs the data format %d", field, payment.CurrentFormat).
-		Coded("upgrade-unfinished")
 }
 
 // paymentTimeout is how long an action waits for the end of a payment that it has started.

@@ -50,11 +50,6 @@ func (k *Kinds) planRefund(ctx context.Context, _ action.Caller, r RefundOrder) 
 	if r.Tenant != "" && r.Despite+r.Holder != "" {
 		return action.Plan{}, action.Invalid("with despite or holder, name the payment by its own id, without tenantId")
 	}
-	if r.ReturnFees {
-		if err := k.checkFormat(ctx, "returnFees"); err != nil {
-			return action.Plan{}, err
-		}
-	}
 	target := contract.ActionTarget{TransactionID: r.Payment, Tenant: r.Tenant}
 	if r.Tenant == "" {
 		t, err := Find(ctx, k.Store, r.Payment)
