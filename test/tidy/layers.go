@@ -31,7 +31,7 @@ var observed = []string{"internal/phee/current", "internal/phee/late", "internal
 
 // hubFolders are the folders of hub/internal, from the lowest to the highest.
 var hubFolders = []string{
-	"config", "records", "rules", "execution", "orders", "books", "clients", "authoring", "operators", "phee", "server", "cli",
+	"config", "records", "rules", "execution", "orders", "books", "clients", "authoring", "operators", "connect", "phee", "server", "cli",
 }
 
 // hubFolder returns the row of a folder of hub/internal. It may import the folders below it, and some further packages.
@@ -164,7 +164,8 @@ var layers = []layer{
 	{"hub/internal/authoring/lint", []string{"connectors", "engine/bpmn", "engine/dmn", "flows", "hub/internal/authoring", "internal/phee"}},
 	hubFolder("operators", "engine/gateway/rest", "exporter/audit", "internal/auth"),
 	{"hub/internal/operators/action/migration", []string{"engine/bpmn", "engine/element", "engine/record", "internal/ops"}},
-	hubFolder("phee", "engine/bpmn", "internal/auth"),
+	hubFolder("connect"),
+	hubFolder("phee", "engine/bpmn", "internal/auth", "internal/sim"),
 	hubFolder("server", "engine", "exporter", "internal"),
 	{"hub/internal/cli", []string{everything}},
 	cliPackage("kit", "actiontext"),

@@ -24,6 +24,7 @@ import (
 	"github.com/payhub/payhub/internal/auth/guard"
 	"github.com/payhub/payhub/internal/platform/certificate"
 	"github.com/payhub/payhub/internal/platform/network"
+	"github.com/payhub/payhub/internal/platform/transient"
 )
 
 // openAccess opens the node's access control. certificates is nil without TLS.
@@ -124,7 +125,7 @@ func publishAccessRecords(n *node, a *access.Control, publish publisher) {
 		a.Guard.Trail.Publish(ctx, func(ctx context.Context, e guard.Entry) error {
 			variables, _ := json.Marshal(map[string]guard.Entry{"access": e}) // it has only strings and numbers
 			_, err := publish(ctx, &gatewaypb.PublishMessageRequest{Name: guard.AuditMessage, Variables: string(variables)})
-			if err != nil && !temporary(err) && ctx.Err() == nil {
+			if err != nil && !transient.Is(err) && ctx.Err() == nil {
 				n.log.Error("an access record is only in this log, because the engine rejected it", "error", err)
 				return nil
 			}

@@ -15,6 +15,7 @@ import (
 	"github.com/payhub/payhub/adapters/ams/guard"
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
+	"github.com/payhub/payhub/internal/platform/failure"
 )
 
 // Finding is one result of CheckAccountSystem.
@@ -26,26 +27,27 @@ func CheckAccountSystem(ctx context.Context, loaded *config.Loaded, id string) (
 	ids := tenantIDs(loaded.Hub.Tenants)
 	i := slices.Index(ids, id)
 	if i < 0 {
-		return nil, usage("ams check", fmt.Sprintf("the configuration has no tenant %q", id),
+		return nil, failure.Usage("ams check", fmt.Sprintf("the configuration has no tenant %q", id),
 			"hub.tenants has: "+cmp.Or(strings.Join(ids, ", "), "none"))
 	}
 	t := loaded.Hub.Tenants[i]
 	isLedger := cmp.Or(t.AccountSystem.Kind, "ledger") == "ledger"
 	if isLedger && len(t.AccountSystems) == 0 {
-		return nil, usage("ams check", "tenant "+id+" has the built-in ledger, which needs no setup", "payhub health shows whether it is open")
+		return nil, failure.Usage("ams check", "tenant "+id+" has the built-in ledger, which needs no setup",
+			"payhub health shows whether it is open")
 	}
 	h := newHost(newProcess(Options{Config: loaded, Log: io.Discard}), nil)
 	defer func() { _ = h.stop(time.Second) }() // it only closes what the check opened
 	if !isLedger {
 		if findings, err = checkSystem(ctx, h.node, t); err != nil {
-			return nil, usage("configuration", "hub.tenants: "+id+": accountSystem: "+err.Error(), "")
+			return nil, failure.Usage("configuration", "hub.tenants: "+id+": accountSystem: "+err.Error(), "")
 		}
 	}
 	for _, s := range t.AccountSystems {
 		// The fee and suspense accounts are at the default system, so they are left out.
 		found, err := checkSystem(ctx, h.node, config.Tenant{ID: t.ID, Rails: t.Rails}.With(s))
 		if err != nil {
-			return nil, usage("configuration", "hub.tenants: "+id+": accountSystems: "+s.ID+": "+err.Error(), "")
+			return nil, failure.Usage("configuration", "hub.tenants: "+id+": accountSystems: "+s.ID+": "+err.Error(), "")
 		}
 		for _, f := range found {
 			f.Subject = s.ID + ": " + f.Subject

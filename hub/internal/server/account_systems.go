@@ -11,8 +11,6 @@ import (
 	"strings"
 	"time"
 
-	"golang.org/x/oauth2/clientcredentials"
-
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/blnk"
 	"github.com/payhub/payhub/adapters/ams/fineract"
@@ -21,10 +19,12 @@ import (
 	"github.com/payhub/payhub/adapters/ams/ledger"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/connect"
 	"github.com/payhub/payhub/internal/payment"
-	"github.com/payhub/payhub/internal/payment/admitted"
-	"github.com/payhub/payhub/internal/payment/amscall"
+	"github.com/payhub/payhub/internal/platform/failure"
+	"github.com/payhub/payhub/internal/platform/retry"
 	"github.com/payhub/payhub/internal/sim/amssim"
+	"golang.org/x/oauth2/clientcredentials"
 )
 
 // openLedgers opens the built-in ledgers, by tenant, on a node with the role connectors. In dev they are seeded with accounts.
@@ -34,7 +34,7 @@ func openLedgers(ctx context.Context, n *node) (map[string]*ledger.Ledger, error
 		return ledgers, nil
 	}
 	if err := os.MkdirAll(n.Engine.Data, 0o700); err != nil {
-		return nil, failed("start", "engine.data: "+err.Error(), "name a folder that this process may write")
+		return nil, failure.New("start", "engine.data: "+err.Error(), "name a folder that this process may write")
 	}
 	for _, t := range n.Hub.Tenants {
 		if kind := t.AccountSystem.Kind; kind != "" && kind != "ledger" {
@@ -70,7 +70,7 @@ func startLedger(ctx context.Context, n *node, t config.Tenant) (*ledger.Ledger,
 		hint = "give each tenant a schema of its own; if they are to share their accounts, set accountSystem.ledgerOwner to that tenant"
 	}
 	if err != nil {
-		return nil, failed("start", "ledger of "+t.ID+": "+err.Error(), hint)
+		return nil, failure.New("start", "ledger of "+t.ID+": "+err.Error(), hint)
 	}
 	n.onStop("ledger of "+t.ID, func(context.Context) error { return books.Close() })
 	if owner := ledger.OwnerOf(books); owner != "" && owner != ledgerOwner(t) {
@@ -80,7 +80,7 @@ func startLedger(ctx context.Context, n *node, t config.Tenant) (*ledger.Ledger,
 		n.log.Error("a ledger is down; the node starts without it and keeps connecting", "tenant", t.ID, "error", down)
 		n.background(func(ctx context.Context) { awaitLedger(ctx, n, t, books) })
 	} else if err := seedLedger(ctx, n, t, books); err != nil {
-		return nil, failed("start", "ledger of "+t.ID+": "+err.Error(), "")
+		return nil, failure.New("start", "ledger of "+t.ID+": "+err.Error(), "")
 	}
 	return books, nil
 }
@@ -90,7 +90,7 @@ func ledgerOwner(t config.Tenant) string { return cmp.Or(t.AccountSystem.LedgerO
 // awaitLedger finishes the start of a ledger that was down.
 func awaitLedger(ctx context.Context, n *node, t config.Tenant, books *ledger.Ledger) {
 	const attemptsPerLogLine = 60
-	for attempt := 1; sleep(ctx, time.Second); attempt++ {
+	for attempt := 1; retry.Sleep(ctx, time.Second); attempt++ {
 		err := books.Health(ctx)
 		if err == nil {
 			err = seedLedger(ctx, n, t, books)
@@ -123,7 +123,7 @@ func checkLedgerFiles(c *config.Loaded) error {
 		a := t.AccountSystem
 		shared := strings.HasPrefix(a.URL, "postgres://") || strings.HasPrefix(a.URL, "postgresql://")
 		if cmp.Or(a.Kind, "ledger") == "ledger" && !shared && !a.SingleNode {
-			return usage("start", "the ledger of "+t.ID+" is a file on this node, so each node of the cluster would keep its own books",
+			return failure.Usage("start", "the ledger of "+t.ID+" is a file on this node, so each node of the cluster would keep its own books",
 				"set the tenant's accountSystem.url to postgres://…; or give the role connectors to one node only, and set accountSystem.singleNode")
 		}
 	}
@@ -135,14 +135,12 @@ type systemsByTenant = func(tenant string) (ams.System, bool)
 
 // openAccountSystems opens the account systems of all tenants, in dev with fault injection.
 func openAccountSystems(h *Host) (systemsByTenant, error) {
-	notesOf := observedNotes(h)
-	return perTenant(h.Hub.Tenants, func(t config.Tenant) (ams.System, error) {
-		memos := admitted.Routed{Otherwise: notesOf(t.ID)}
-		system, err := openAccountSystem(h.node, t, memos, h.ledgers[t.ID])
+	open := openSharedSystem(h)
+	return connect.PerTenant(h.Hub.Tenants, func(t config.Tenant) (ams.System, error) {
+		system, err := open(t)
 		if err != nil {
 			return nil, fmt.Errorf("accountSystem: %w", err)
 		}
-		system = amscall.OnlyWithLegs(system)
 		if h.dev {
 			system = amssim.NewFaulty(system, t.ID, h.faults)
 		}
@@ -192,7 +190,7 @@ func accountSystemHandlers(h *Host) ([]sdk.Handler, error) {
 	if err != nil {
 		return nil, err
 	}
-	return append(amsJobHandlers(fenced(h, readable), tenantIDs(h.Hub.Tenants)...), steps...), nil
+	return append(h.phee.AccountSystemHandlers(readable), steps...), nil
 }
 
 // executorHandlers serve the money tasks of all tenants.
@@ -209,7 +207,7 @@ func executorHandlers(h *Host) ([]sdk.Handler, error) {
 	executor.Further = furtherForExecutor(h.Hub.Tenants, further)
 	grants, err := readGrants(h)
 	if err != nil {
-		return nil, failed("start", "hub.tenants: "+err.Error(), "")
+		return nil, failure.New("start", "hub.tenants: "+err.Error(), "")
 	}
 	executor.AccountAt = grants.AccountAt
 	if err := connectRails(h, executor); err != nil {

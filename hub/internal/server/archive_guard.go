@@ -3,11 +3,7 @@ package server
 import (
 	"cmp"
 	"context"
-	"slices"
 	"time"
-
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	enginenode "github.com/payhub/payhub/engine/node"
@@ -19,6 +15,8 @@ import (
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/ops/opsstore"
 	"github.com/payhub/payhub/internal/platform/retry"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 )
 
 // ownStoresWait is how long a start waits to see that the stores are its cluster's.
@@ -55,8 +53,7 @@ func (d flowDeployer) awaitOwnStores(ctx context.Context) error {
 func (d flowDeployer) stopBeforeDeployment(ctx context.Context, found restored.Finding) error {
 	err := restored.Stop(ctx, d.client, found)
 	if register.IsUndeployed(err) {
-		all := flows.WithLegs()
-		f := all[slices.IndexFunc(all, func(f flows.Flow) bool { return f.ProcessID == flows.PaymentRecord })]
+		f, _ := flows.Find(flows.PaymentRecord)
 		if _, err = d.client.Deploy(ctx, sdk.Resource{Name: flows.BuiltInFolder + f.File, Content: f.BPMN()}); err == nil {
 			err = restored.Stop(ctx, d.client, found)
 		}
@@ -64,7 +61,7 @@ func (d flowDeployer) stopBeforeDeployment(ctx context.Context, found restored.F
 	if err != nil {
 		return status.Error(codes.Unavailable, "a store has another log, and that cannot be recorded yet: "+err.Error())
 	}
-	sleep(ctx, restored.StopDelay)
+	retry.Sleep(ctx, restored.StopDelay)
 	return ctx.Err()
 }
 

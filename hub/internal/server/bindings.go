@@ -22,6 +22,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/server/access"
 	"github.com/payhub/payhub/internal/auth/guard"
 	"github.com/payhub/payhub/internal/ops"
+	"github.com/payhub/payhub/internal/platform/retry"
 )
 
 // bindings are the flows and hooks of a hub's tenants.
@@ -189,7 +190,7 @@ func (b *bindings) addedWarnings(ctx context.Context, known []string) []string {
 	defer cancel()
 	for {
 		added := slices.DeleteFunc(b.warnings(), func(warning string) bool { return slices.Contains(known, warning) })
-		if len(added) == 0 || !sleep(ctx, deploymentLag/20) {
+		if len(added) == 0 || !retry.Sleep(ctx, deploymentLag/20) {
 			return added
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/server/telemetry"
 	"github.com/payhub/payhub/internal/platform/certificate"
+	"github.com/payhub/payhub/internal/platform/failure"
 )
 
 // watchCertificates reads PEM files, and reloads them when they are replaced, until the node stops.
@@ -23,7 +24,7 @@ func openCertificates(n *node, key string, files config.Certificates) (*certific
 	return keep(n, key+".security", func(p process) (*certificate.Source, error) {
 		source, err := watchCertificates(p.node, files)
 		if err != nil {
-			return nil, failed("start", key+".security: "+err.Error(), "")
+			return nil, failure.New("start", key+".security: "+err.Error(), "")
 		}
 		reportCertificates(p.node, key, source)
 		return source, nil

@@ -15,6 +15,7 @@ import (
 	"github.com/payhub/payhub/adapters/ams/guard"
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
+	"github.com/payhub/payhub/internal/platform/failure"
 	"github.com/payhub/payhub/internal/platform/mask"
 	"github.com/payhub/payhub/internal/platform/signature"
 )
@@ -24,7 +25,7 @@ import (
 // usually meant for another machine, such as a pod with mounted secrets.
 func CheckStart(ctx context.Context, loaded *config.Loaded, warn func(string)) error {
 	if err := checkRoles(loaded); err != nil {
-		return usage("configuration", err.Error(), "")
+		return failure.Usage("configuration", err.Error(), "")
 	}
 	h := newHost(newProcess(Options{Config: loaded, Log: io.Discard}), nil)
 	defer func() { _ = h.stop(time.Second) }() // it only closes what the checks opened
@@ -57,7 +58,7 @@ func CheckStart(ctx context.Context, loaded *config.Loaded, warn func(string)) e
 		}
 	}
 	if len(wrong) > 0 {
-		return usage("configuration", strings.Join(wrong, "\n"), "")
+		return failure.Usage("configuration", strings.Join(wrong, "\n"), "")
 	}
 	return nil
 }
@@ -119,10 +120,8 @@ func checkNode(ctx context.Context, h *Host, note func(key string, err error), w
 
 func checkTenants(h *Host, note func(key string, err error)) {
 	n := h.node
-	_, err := h.wallets()
-	note("", err)
-	_, err = h.businesses()
-	note("", err)
+	h.phee.CheckProviders(func(err error) { note("", err) })
+	var err error
 	for _, t := range n.Hub.Tenants {
 		key := "hub.tenants: " + t.ID + ": "
 		if n.HasRole("connectors") {
@@ -176,7 +175,7 @@ func checkParticipant(n *node, t config.Tenant) error {
 // checkRoles rejects a gateway that has no cluster to join.
 func checkRoles(c *config.Loaded) error {
 	if c.HasRole("gateway") && !c.HasRole("engine") && len(c.Engine.InitialContactPoints) == 0 {
-		return usage("start", "engine.initialContactPoints is empty, and this gateway has no engine of its own",
+		return failure.Usage("start", "engine.initialContactPoints is empty, and this gateway has no engine of its own",
 			"name the gossip addresses of the cluster's nodes, or add the role engine")
 	}
 	return nil

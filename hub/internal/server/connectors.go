@@ -10,6 +10,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/records/restored"
+	"github.com/payhub/payhub/internal/platform/failure"
 )
 
 // Scheme is an opened connector of a scheme or provider.
@@ -106,8 +107,8 @@ func startSchemes(h *Host) (paths []string, err error) {
 			paths = append(paths, path)
 		}
 		if len(c.Handlers) > 0 {
-			h.workers.serve(name, awaitRecovery(h, restored.NewBarrier(h.Client), c.Handlers))
+			h.workers.serve(name, h.phee.AwaitRecovery(restored.NewBarrier(h.Client), c.Handlers))
 		}
 	})
-	return paths, startFailure(err)
+	return paths, failure.AtStart(err)
 }

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+
+	"github.com/payhub/payhub/internal/platform/failure"
 )
 
 var errPurged = errors.New("purged")
@@ -32,7 +34,7 @@ func runPurgeable(ctx context.Context, o Options) (err error) {
 			return err
 		}
 		if err := emptyFolder(o.Dev.TemporaryDir); err != nil {
-			return failed("purge", err.Error(), "")
+			return failure.New("purge", err.Error(), "")
 		}
 		if o.Config, err = o.Reload(); err != nil { // a node writes the addresses of its simulators into its configuration
 			return err

@@ -8,6 +8,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/server/simulator"
+	"github.com/payhub/payhub/internal/platform/failure"
 	"github.com/payhub/payhub/internal/sim/amssim"
 	"github.com/payhub/payhub/internal/sim/simhub"
 )
@@ -57,25 +58,6 @@ func schemeSetup(tenants []*config.Tenant, address string) (setup simhub.Setup) 
 	return setup
 }
 
-// simulate serves a simulated provider in dev and returns its URL. Outside dev it does nothing.
-func simulate(h *Host, listener string, s simulator.System) (url string, err error) {
-	if !h.dev {
-		return "", nil
-	}
-	return keep(h.node, listener, func(p process) (string, error) {
-		if err := p.listeners.bind(listener, "127.0.0.1:0"); err != nil {
-			return "", err
-		}
-		handler, stop, err := s.Simulate(h.faults, s.Accounts)
-		if err != nil {
-			return "", failed("start", "simulated "+s.Name+": "+err.Error(), "")
-		}
-		p.listeners.serve(listener, handler)
-		p.onClose(stop)
-		return "http://" + p.listeners.address(listener), nil
-	})
-}
-
 // rejoinScheme gives applied tenants the address of the simulated scheme, whose participants are fixed at the start.
 func rejoinScheme(p process, tenants []config.Tenant) error {
 	address := "http://" + p.listeners.address(listenMojaloop)
@@ -89,4 +71,25 @@ func rejoinScheme(p process, tenants []config.Tenant) error {
 		tenants[i].Mojaloop.Hub = address
 	}
 	return nil
+}
+
+// simulateProvider serves the simulator of the provider gsma or mpesa. It returns its address, and the one that it calls back.
+func simulateProvider(h *Host, provider string) (url, callbackURL string, err error) {
+	listener, s := listenGSMA, simulator.GSMA()
+	if provider == "mpesa" {
+		listener, s = listenMPESA, simulator.MPESA()
+	}
+	url, err = keep(h.node, listener, func(p process) (string, error) {
+		if err := p.listeners.bind(listener, "127.0.0.1:0"); err != nil {
+			return "", err
+		}
+		handler, stop, err := s.Simulate(h.faults, s.Accounts)
+		if err != nil {
+			return "", failure.New("start", "simulated "+s.Name+": "+err.Error(), "")
+		}
+		p.listeners.serve(listener, handler)
+		p.onClose(stop)
+		return "http://" + p.listeners.address(listener), nil
+	})
+	return url, "http://" + h.listeners.address(listenHTTP), err
 }

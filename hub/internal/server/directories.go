@@ -9,6 +9,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk/secret"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/connect"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
 	resolver "github.com/payhub/payhub/hub/internal/rules/directory"
 	"github.com/payhub/payhub/internal/platform/oauth"
@@ -20,7 +21,7 @@ func openDirectories(h *Host) (resolver.Set, error) {
 	for _, t := range h.Hub.Tenants {
 		d, err := openDirectory(h, t.ID, t.Directory)
 		if err != nil {
-			return nil, tenantFailure(t.ID, fmt.Errorf("directory: %w", err))
+			return nil, connect.TenantFailure(t.ID, fmt.Errorf("directory: %w", err))
 		}
 		all[t.ID] = d
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/operators/backoffice"
 	"github.com/payhub/payhub/hub/internal/server/doctor"
 	"github.com/payhub/payhub/internal/platform/atomicfile"
+	"github.com/payhub/payhub/internal/platform/failure"
 	"github.com/payhub/payhub/internal/platform/httpguard"
 )
 
@@ -45,11 +46,11 @@ func checkDrill(c *config.Loaded) error {
 	_, err := os.Stat(filepath.Join(c.Engine.Data, drillMark))
 	switch {
 	case c.IsDrill && errors.Is(err, fs.ErrNotExist):
-		return failed("start", c.Engine.Data+" is not the folder of a drill", "payhub backup replay --drill makes one")
+		return failure.New("start", c.Engine.Data+" is not the folder of a drill", "payhub backup replay --drill makes one")
 	case c.IsDrill:
-		return startFailure(err)
+		return failure.AtStart(err)
 	case err == nil:
-		return failed("start", c.Engine.Data+" is the folder of a drill", "start it with --drill")
+		return failure.New("start", c.Engine.Data+" is the folder of a drill", "start it with --drill")
 	}
 	return nil
 }
@@ -63,7 +64,7 @@ func announceDrill(n *node, addresses map[string]string) error {
 	n.onWarnings(func() []string { return []string{drillNotice} })
 	text := fmt.Sprintf("export PAYHUB_ADDRESS='%s'\nexport PAYHUB_HTTP_ADDRESS='%s'\nexport PAYHUB_MANAGEMENT_ADDRESS='%s'\n",
 		addresses[listenGRPC], addresses[listenHTTP], addresses[listenManagement])
-	return startFailure(atomicfile.Write(filepath.Join(n.Engine.Data, drillEnvironment), []byte(text)))
+	return failure.AtStart(atomicfile.Write(filepath.Join(n.Engine.Data, drillEnvironment), []byte(text)))
 }
 
 // notFoundInDrill responds for the payment APIs, which a drill lacks.

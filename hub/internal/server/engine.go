@@ -17,6 +17,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/server/logarchive"
 	"github.com/payhub/payhub/hub/internal/server/telemetry"
 	"github.com/payhub/payhub/internal/ops"
+	"github.com/payhub/payhub/internal/platform/failure"
 )
 
 // startEngine opens the node's log, joins the cluster and starts its partitions. It returns the operations store that they fill, if any.
@@ -72,7 +73,7 @@ func startEngine(ctx context.Context, p process, clock *devClock) (store *ops.St
 	monitorBackups(p, &c.Backups)
 	engine, err := enginenode.Open(ctx, c)
 	if err != nil {
-		return nil, startFailure(err)
+		return nil, failure.AtStart(err)
 	}
 	p.cluster.engine.Store(engine)
 	answerMembers(p, engine)
@@ -125,9 +126,9 @@ func awaitRaise(ctx context.Context, n *node, engine *enginenode.Node) error {
 
 // watchPartitions gives each partition that the node opens its commit delay and its metrics.
 func watchPartitions(n *node) (enginenode.Watch, error) {
-	partitions, err := n.telemetry.WatchPartitions()
+	partitions, err := n.telemetry.WatchPartitions(otherFlows())
 	if err != nil {
-		return enginenode.Watch{}, failed("start", "metrics: "+err.Error(), "")
+		return enginenode.Watch{}, failure.New("start", "metrics: "+err.Error(), "")
 	}
 	n.background(partitions.LogEnds)
 	opened := func(h *enginenode.Hosted) {
@@ -157,7 +158,7 @@ func clusterNetwork(n *node, l *listeners) (c *enginenode.Network, err error) {
 		GossipSockets: l.gossip, GossipAdvertise: l.gossipPlan.advertise,
 	}
 	if c.GossipKeys, err = gossipKeys(n.Gossip); err != nil {
-		return nil, failed("start", err.Error(), "")
+		return nil, failure.New("start", err.Error(), "")
 	}
 	if n.options.Reload != nil {
 		c.ReadGossipKeys = func() ([][]byte, error) {
@@ -180,10 +181,10 @@ func backupConfig(b config.Backup) (c enginenode.BackupConfig, err error) {
 	}
 	c = enginenode.BackupConfig{Interval: b.Interval, Retention: b.Retention, ThinAfter: b.ThinAfter, Incremental: b.Incremental}
 	if c.Store, err = backup.Open(b.Store, os.Getenv); err != nil {
-		return c, failed("start", "backup.store: "+err.Error(), "")
+		return c, failure.New("start", "backup.store: "+err.Error(), "")
 	}
 	if c.Store, err = backup.WithRecipients(c.Store, b.Recipients); err != nil {
-		return c, failed("start", "backup.recipients: "+err.Error(), "")
+		return c, failure.New("start", "backup.recipients: "+err.Error(), "")
 	}
 	return c, nil
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/payhub/payhub/internal/auth/guard"
 	"github.com/payhub/payhub/internal/callback"
 	"github.com/payhub/payhub/internal/ops"
+	"github.com/payhub/payhub/internal/platform/failure"
 )
 
 // startEvents serves the event feed and the webhooks. store may be nil.
@@ -20,7 +21,7 @@ func startEvents(
 ) (*webhook.Service, error) {
 	key, err := SigningKey(hubKeyFile(h.Loaded))
 	if err != nil {
-		return nil, failed("start", "hub.key: "+err.Error(), "")
+		return nil, failure.New("start", "hub.key: "+err.Error(), "")
 	}
 	events := feed.Feed{Log: ops.NewEventLog(store), Payments: payments, RestoredAt: func(ctx context.Context) (time.Time, error) {
 		last, err := restored.Last(ctx, h.Client)

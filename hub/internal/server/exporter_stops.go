@@ -8,6 +8,7 @@ import (
 
 	enginenode "github.com/payhub/payhub/engine/node"
 	"github.com/payhub/payhub/internal/auth"
+	"github.com/payhub/payhub/internal/platform/retry"
 )
 
 const (
@@ -29,7 +30,7 @@ func protectRecords(p process, mux *http.ServeMux, next http.Handler) {
 		defer cancel()
 		guard.Trail.Flush(ctx)
 		recorded := time.Now()
-		for sleep(ctx, exporterPoll) {
+		for retry.Sleep(ctx, exporterPoll) {
 			if hasDelivered(exporterStates(ctx, p), r.PathValue("id"), recorded) {
 				break
 			}

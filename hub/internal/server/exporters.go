@@ -19,6 +19,7 @@ import (
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/ops/opsstore"
 	"github.com/payhub/payhub/internal/payment/entry"
+	"github.com/payhub/payhub/internal/platform/failure"
 )
 
 // ExporterEntry has the keys that all entries of exporters share. The rest belong to the kind.
@@ -72,7 +73,7 @@ func readExporters(ctx context.Context, c *config.Loaded) (list []configuredExpo
 			err = fmt.Errorf("the id %s is in use: give each exporter an id of its own", one.id)
 		}
 		if err != nil {
-			return nil, usage("configuration", fmt.Sprintf("exporters: entry %d (%v): %s", i+1, settings["kind"], err),
+			return nil, failure.Usage("configuration", fmt.Sprintf("exporters: entry %d (%v): %s", i+1, settings["kind"], err),
 				"see docs/guides/integrate/audit.md")
 		}
 		seen[one.id] = true
@@ -170,10 +171,10 @@ func (one configuredExporter) auditExporter(masking config.Mask, sink audit.Sink
 // configuredExporters returns the engine's exporters for the entries. It opens the audit key, so the data folder must be locked.
 func configuredExporters(n *node, keys *auditKeys, store *ops.Store, list []configuredExporter) ([]enginenode.Exporter, error) {
 	if err := keys.open(n, len(list) > 0 || n.Backup.ArchivesLog()); err != nil {
-		return nil, failed("start", "audit.key: "+err.Error(), "")
+		return nil, failure.New("start", "audit.key: "+err.Error(), "")
 	}
 	if _, err := auditMasker(n.Mask, nil); err != nil {
-		return nil, startFailure(err)
+		return nil, failure.AtStart(err)
 	}
 	var exporters []enginenode.Exporter
 	for _, one := range list {

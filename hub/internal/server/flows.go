@@ -18,6 +18,9 @@ import (
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/hub/internal/authoring/scenario"
 	"github.com/payhub/payhub/internal/ops"
+	"github.com/payhub/payhub/internal/platform/failure"
+	"github.com/payhub/payhub/internal/platform/retry"
+	"github.com/payhub/payhub/internal/platform/transient"
 )
 
 // readModels returns the model files of a tree.
@@ -118,7 +121,7 @@ func (d flowDeployer) start(ctx context.Context) error {
 	if dir := flowsDir(n); dir != "" {
 		seen, err := readModels(os.DirFS(dir))
 		if err != nil {
-			return usage("dev", "--flows "+dir+": "+Innermost(err).Error(), "name a folder; payhub flow export writes one")
+			return failure.Usage("dev", "--flows "+dir+": "+failure.Innermost(err).Error(), "name a folder; payhub flow export writes one")
 		}
 		defer d.watch(seen)
 	}
@@ -130,13 +133,14 @@ func (d flowDeployer) start(ctx context.Context) error {
 	case err == nil:
 		return nil
 	case errors.Is(err, sdk.ErrNotSupported):
-		return failed("start", "hub.gateway is a Zeebe, and the role hub needs payhub's own engine", "on Zeebe, run only the role connectors")
-	case !temporary(err):
-		return failed("start", "the flows cannot be deployed: "+err.Error(), "")
+		return failure.New("start", "hub.gateway is a Zeebe, and the role hub needs payhub's own engine",
+			"on Zeebe, run only the role connectors")
+	case !transient.Is(err):
+		return failure.New("start", "the flows cannot be deployed: "+err.Error(), "")
 	}
 	n.log.Warn("the ready flows are not deployed; retrying every second", "cause", err)
 	n.background(func(ctx context.Context) {
-		for sleep(ctx, time.Second) {
+		for retry.Sleep(ctx, time.Second) {
 			if err := d.deploy(ctx, resources); err == nil {
 				n.log.Info("the ready flows are deployed")
 				return
@@ -193,7 +197,7 @@ func (d flowDeployer) watch(seen []sdk.Resource) {
 		switch {
 		case err == nil:
 			n.log.Info("flows redeployed", "dir", dir, "processes", ProcessIDs(models...))
-		case temporary(err):
+		case transient.Is(err):
 			return
 		case ctx.Err() == nil:
 			n.log.Error("flows not redeployed; the previous versions stay in use", "dir", dir, "cause", err)

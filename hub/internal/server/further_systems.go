@@ -9,6 +9,7 @@ import (
 	"github.com/payhub/payhub/adapters/ams/ledger"
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
+	"github.com/payhub/payhub/hub/internal/connect"
 	"github.com/payhub/payhub/hub/internal/execution/executor"
 	"github.com/payhub/payhub/hub/internal/execution/gate"
 	"github.com/payhub/payhub/hub/internal/execution/places"
@@ -24,7 +25,7 @@ func openFurtherSystems(h *Host) (map[payment.Place]ams.System, error) {
 		for _, s := range t.AccountSystems {
 			system, err := openFurtherSystem(h.node, t, s)
 			if err != nil {
-				return nil, tenantFailure(t.ID, fmt.Errorf("accountSystems: %s: %w", s.ID, err))
+				return nil, connect.TenantFailure(t.ID, fmt.Errorf("accountSystems: %s: %w", s.ID, err))
 			}
 			all[payment.Place{Tenant: t.ID, System: s.ID}] = system
 		}
@@ -51,7 +52,7 @@ func readableSystems(h *Host) (systemsByTenant, error) {
 	if err != nil {
 		return nil, err
 	}
-	return perTenant(h.Hub.Tenants, func(t config.Tenant) (ams.System, error) {
+	return connect.PerTenant(h.Hub.Tenants, func(t config.Tenant) (ams.System, error) {
 		system, _ := defaults(t.ID)
 		books, isLedger := system.(*ledger.Ledger)
 		if len(t.AccountSystems) == 0 || isLedger && books == nil {

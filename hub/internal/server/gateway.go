@@ -7,8 +7,6 @@ import (
 	"slices"
 	"sync/atomic"
 
-	"google.golang.org/grpc"
-
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/gateway"
 	"github.com/payhub/payhub/engine/gateway/rest"
@@ -18,7 +16,9 @@ import (
 	"github.com/payhub/payhub/hub/internal/records/deployed"
 	"github.com/payhub/payhub/hub/internal/records/restored"
 	"github.com/payhub/payhub/internal/ops"
+	"github.com/payhub/payhub/internal/platform/failure"
 	"github.com/payhub/payhub/internal/platform/network"
+	"google.golang.org/grpc"
 )
 
 // gatewayVersion is reported to clients. They compare it with Zeebe's versions, so it is the version whose API is served.
@@ -40,7 +40,7 @@ func joinAsGateway(ctx context.Context, p process) error {
 		GRPCAddress: topologyAddress(&p.Config, p.listeners.address(listenGRPC)), Fatal: p.fail, Logger: p.log,
 	})
 	if err != nil {
-		return startFailure(err)
+		return failure.AtStart(err)
 	}
 	p.onStop("membership of the cluster", func(context.Context) error { return g.Close() })
 	p.onReady("cluster", g.Ready)
@@ -65,7 +65,7 @@ func startGateway(p process, router gateway.Router, store *ops.Store, clock *dev
 		CheckWorker: workers.check, BeforeRestoreLookup: stores.await, DivertStart: n.generations.divertStart,
 	})
 	if err != nil {
-		return nil, startFailure(err)
+		return nil, failure.AtStart(err)
 	}
 	// A hub reports invalid tenants, and each generation replaces these.
 	if tenants, invalid := tenantsOf(n, n.Hub.Tenants); invalid == nil && len(n.Hub.Tenants) > 0 {
@@ -78,7 +78,7 @@ func startGateway(p process, router gateway.Router, store *ops.Store, clock *dev
 	l.unmetered = gateway.InProcess(server)
 	client, err := sdk.Dial(l.address(listenGRPC), sdk.WithGRPC(l.unmetered, network.GRPC()))
 	if err != nil {
-		return nil, startFailure(err)
+		return nil, failure.AtStart(err)
 	}
 	n.onStop("client of the gateway", func(context.Context) error { return client.Close() })
 	workers.client, workers.barrier = client, restored.NewBarrier(client)
@@ -115,7 +115,7 @@ func (g *ownGateway) admit(o sdk.Once) (func(), error) {
 		Tenant: o.Tenant, Partition: g.IdempotencyPartition(o.Tenant, o.API, o.Key), MaxJobWait: o.MaxJobWait, Calls: o.Calls,
 	}
 	if target := g.MoveTarget(o.Tenant, o.API, o.Key); target != 0 {
-		// The home counts too: it records the key, and runs the flow if that has no legs.
+		// The home counts too: it records the key, and runs a payment that cannot move.
 		if err := g.Admission.Check(c); err != nil {
 			return nil, err
 		}

@@ -16,6 +16,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/records/settings"
 	"github.com/payhub/payhub/hub/internal/server/sharedtoken"
 	"github.com/payhub/payhub/internal/ops"
+	"github.com/payhub/payhub/internal/platform/retry"
 )
 
 // generation has the parts that are built from one version of the tenants' settings: adapters, job handlers, routes and metrics.
@@ -215,7 +216,7 @@ const retireDelay = time.Minute
 
 // retire closes a generation once nothing uses it, or the node stops.
 func (s *generations) retire(g *generation) {
-	for sleep(s.stopping, retireDelay) {
+	for retry.Sleep(s.stopping, retireDelay) {
 		if g.inUse.TryLock() {
 			break
 		}

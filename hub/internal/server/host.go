@@ -17,8 +17,6 @@ import (
 	"github.com/payhub/payhub/hub/internal/records/settings"
 	"github.com/payhub/payhub/hub/internal/server/simulator"
 	"github.com/payhub/payhub/internal/payment"
-	pheegsma "github.com/payhub/payhub/internal/phee/gsma"
-	pheempesa "github.com/payhub/payhub/internal/phee/mpesa"
 	"github.com/payhub/payhub/internal/sim"
 	"github.com/payhub/payhub/internal/sim/amssim"
 )
@@ -40,12 +38,11 @@ type Host struct {
 	// Several parts call the same outside systems. Each client is opened on first use.
 	accountSystems func() (systemsByTenant, error)
 	furtherSystems func() (map[payment.Place]ams.System, error)
-	wallets        func() (pheegsma.Providers, error)
-	businesses     func() (pheempesa.Providers, error)
 	rails          func() (places.Set, error)
 	submissions    func() *submission.Service
 	places         func() (*places.Directory, error)
 	participants   map[string]func() (*mojaloop.Participant, error) // by tenant
+	phee           pheeWorkers
 
 	// Only a hub with tenants has these.
 	intake  *intake.Service
@@ -66,12 +63,11 @@ func newHost(p process, client *sdk.Client) *Host {
 	h.rails = sync.OnceValues(func() (places.Set, error) { return openRails(h) })
 	h.submissions = sync.OnceValue(func() *submission.Service { return openSubmissions(h) })
 	h.places = sync.OnceValues(func() (*places.Directory, error) { return openPlaces(h) })
-	h.wallets = sync.OnceValues(func() (pheegsma.Providers, error) { return openWallets(h) })
-	h.businesses = sync.OnceValues(func() (pheempesa.Providers, error) { return openBusinesses(h) })
 	for _, t := range p.Hub.Tenants {
 		if t.Scheme == tenant.SchemeMojaloop {
 			h.participants[t.ID] = sync.OnceValues(func() (*mojaloop.Participant, error) { return openParticipant(p.node, t, h) })
 		}
 	}
+	h.phee = newPheeWorkers(h)
 	return h
 }

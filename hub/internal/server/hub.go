@@ -10,6 +10,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/orders/payroll"
 	"github.com/payhub/payhub/hub/internal/records/deployed"
 	"github.com/payhub/payhub/internal/ops"
+	"github.com/payhub/payhub/internal/platform/failure"
 	"github.com/payhub/payhub/internal/sim"
 	"github.com/payhub/payhub/internal/sim/amssim"
 )
@@ -74,7 +75,7 @@ type paymentParts struct {
 func startPayments(h *Host, gateway *ownGateway, store *ops.Store) (*paymentParts, error) {
 	tenants, err := tenantsOf(h.node, h.Hub.Tenants)
 	if err != nil {
-		return nil, failed("start", "hub.tenants: "+err.Error(), "")
+		return nil, failure.New("start", "hub.tenants: "+err.Error(), "")
 	}
 	models := deployed.New(store)
 	if err := openIntake(h, tenants, models); err != nil {
@@ -98,7 +99,7 @@ func startPayments(h *Host, gateway *ownGateway, store *ops.Store) (*paymentPart
 	}
 	p.callbacks = append(append(p.callbacks, railPaths...), inbox.PeerPath)
 	if store != nil { // the store lists the payments to check
-		sweepObservedPayments(h, store)
+		sweepStalledFlows(h, store)
 	}
 	return p, serveStarts(h, models)
 }

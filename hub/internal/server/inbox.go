@@ -12,6 +12,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/execution/places"
 	"github.com/payhub/payhub/hub/internal/orders/inbox"
 	"github.com/payhub/payhub/internal/auth/guard"
+	"github.com/payhub/payhub/internal/platform/failure"
 )
 
 // startInbox serves the jobs and endpoints of inbound messages.
@@ -19,15 +20,16 @@ func startInbox(h *Host) (*inbox.Inbox, error) {
 	n, client := h.node, h.Client
 	key, err := SigningKey(hubKeyFile(n.Loaded))
 	if err != nil {
-		return nil, startFailure(err)
+		return nil, failure.AtStart(err)
 	}
 	peers, err := readPeers(n, h.listeners.access.Certificates)
 	if err != nil {
-		return nil, failed("start", "hub.peers: "+err.Error(), `each is {name: …, url: …, publicKey: …, ca: …}, with ca only for a private CA; "payhub inbox key" prints a hub's key`)
+		return nil, failure.New("start", "hub.peers: "+err.Error(),
+			`each is {name: …, url: …, publicKey: …, ca: …}, with ca only for a private CA; "payhub inbox key" prints a hub's key`)
 	}
 	metrics, err := inbox.NewMetrics(n.telemetry.Metrics)
 	if err != nil {
-		return nil, startFailure(err)
+		return nil, failure.AtStart(err)
 	}
 	serves, schemeHubs := map[string]bool{}, map[string][]string{}
 	for _, t := range n.Hub.Tenants {

@@ -9,6 +9,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/payhub/payhub/internal/platform/retry"
 )
 
 const (
@@ -119,20 +121,10 @@ func (l *lifecycle) activate() {
 // poll calls do in the background, first after one interval.
 func (l *lifecycle) poll(interval time.Duration, do func(context.Context)) {
 	l.background(func(ctx context.Context) {
-		for sleep(ctx, interval) {
+		for retry.Sleep(ctx, interval) {
 			do(ctx)
 		}
 	})
-}
-
-// sleep reports false if ctx ends first.
-func sleep(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-ctx.Done():
-		return false
-	case <-time.After(d):
-		return true
-	}
 }
 
 // fail stops the node after an error that forbids any further acknowledgement. Any goroutine may call it.

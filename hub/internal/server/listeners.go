@@ -13,17 +13,17 @@ import (
 	"syscall"
 	"time"
 
-	"golang.org/x/net/netutil"
-	"google.golang.org/grpc"
-
 	"github.com/payhub/payhub/engine/cluster/gossip"
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/server/access"
 	"github.com/payhub/payhub/internal/platform/atomicfile"
 	"github.com/payhub/payhub/internal/platform/certificate"
+	"github.com/payhub/payhub/internal/platform/failure"
 	"github.com/payhub/payhub/internal/platform/httpguard"
 	"github.com/payhub/payhub/internal/platform/network"
 	"github.com/payhub/payhub/internal/platform/rejection"
+	"golang.org/x/net/netutil"
+	"google.golang.org/grpc"
 )
 
 // The names of listeners, as in the addresses file.
@@ -113,7 +113,7 @@ func (l *listeners) bindRoles() (err error) {
 		return nil
 	}
 	if l.gossip, err = gossip.Bind(n.Gossip.Listen); err != nil {
-		return failed("start", "gossip.listen: "+err.Error(), "choose another address with --gossip-listen; port 0 picks a free one")
+		return failure.New("start", "gossip.listen: "+err.Error(), "choose another address with --gossip-listen; port 0 picks a free one")
 	}
 	l.bound[listenGossip] = l.gossip.TCP
 	l.gossipPlan = systemResolver.planGossip(l.gossip.Addr(), n.Gossip.Advertise, n.Engine.InitialContactPoints)
@@ -136,9 +136,9 @@ func (l *listeners) bind(name, address string) error {
 			if owner := portOwner(address); owner != "" {
 				why += " by " + owner
 			}
-			return failed("start", why, "stop that, or "+hint+"; port 0 picks a free one")
+			return failure.New("start", why, "stop that, or "+hint+"; port 0 picks a free one")
 		}
-		return failed("start", fmt.Sprintf("%s cannot listen on %s: %v", key, address, Innermost(err)), hint)
+		return failure.New("start", fmt.Sprintf("%s cannot listen on %s: %v", key, address, failure.Innermost(err)), hint)
 	}
 	l.bound[name] = listener
 	return nil
@@ -167,7 +167,7 @@ func (l *listeners) secure() (err error) {
 		}
 	}
 	l.access, err = openAccess(l.node, certificates)
-	return startFailure(err)
+	return failure.AtStart(err)
 }
 
 // serveRoutes serves the HTTP listener.
@@ -286,7 +286,7 @@ func WriteAddresses(file string, addresses map[string]string) error {
 	}
 	text, _ := json.Marshal(addresses) // strings cannot fail
 	if err := atomicfile.Write(file, append(text, '\n')); err != nil {
-		return failed("start", fmt.Sprintf("the addresses cannot be written: %v", err), "name another file with --addresses-file")
+		return failure.New("start", fmt.Sprintf("the addresses cannot be written: %v", err), "name another file with --addresses-file")
 	}
 	return nil
 }

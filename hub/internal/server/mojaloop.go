@@ -22,6 +22,7 @@ import (
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
+	"github.com/payhub/payhub/hub/internal/connect"
 	"github.com/payhub/payhub/hub/internal/rules/consent"
 	"github.com/payhub/payhub/internal/platform/httpguard"
 )
@@ -36,7 +37,7 @@ func openMojaloop(h *Host, tenants []config.Tenant) (Scheme, error) {
 	mux := http.NewServeMux()
 	for _, t := range tenants {
 		if p := all[t.ID]; p != nil {
-			server := schemeServer(t, p, h.starter, h.Inbox)
+			server := schemeServer(h, t, p)
 			if err := serveSchemeRail(h, t, server); err != nil {
 				return Scheme{}, err
 			}
@@ -73,7 +74,7 @@ func participantsOf(h *Host, tenants []config.Tenant, wanted func(config.Tenant)
 			continue
 		}
 		if all[t.ID], err = h.participants[t.ID](); err != nil {
-			return nil, tenantFailure(t.ID, err)
+			return nil, connect.TenantFailure(t.ID, err)
 		}
 	}
 	return all, nil

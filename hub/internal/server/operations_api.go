@@ -10,6 +10,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/records/apikeys"
 	"github.com/payhub/payhub/hub/internal/records/deployed"
 	"github.com/payhub/payhub/internal/ops"
+	"github.com/payhub/payhub/internal/platform/failure"
 )
 
 // startOperationsAPI serves the operations API and the jobs of operators' actions. store and payments may be nil.
@@ -41,7 +42,7 @@ func startOperationsAPI(h *Host, store *ops.Store, payments *paymentParts) (*bac
 	parts.Doctor = doctor.examine
 	a, err := backoffice.New(parts)
 	if err != nil {
-		return nil, startFailure(err)
+		return nil, failure.AtStart(err)
 	}
 	a.Register(h.listeners.routes)
 	if access.Guard != nil {

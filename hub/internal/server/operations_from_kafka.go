@@ -10,6 +10,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/ops/opsstore"
+	"github.com/payhub/payhub/internal/platform/failure"
 )
 
 // fillFromKafka fills the operations store from the topics of the first Kafka exporter. The exporter that it returns only reports
@@ -17,11 +18,11 @@ import (
 func fillFromKafka(ctx context.Context, n *node, store *ops.Store) (func() export.Exporter, error) {
 	settings, err := kafkaExporter(ctx, n.Loaded, func(text string) { n.log.Warn(text) })
 	if err != nil {
-		return nil, usage("configuration", "operations.source is kafka: "+err.Error(), "see docs/guides/operate/cluster.md")
+		return nil, failure.Usage("configuration", "operations.source is kafka: "+err.Error(), "see docs/guides/operate/cluster.md")
 	}
 	reader, err := kafka.NewReader(settings)
 	if err != nil {
-		return nil, usage("configuration", "operations.source is kafka, but its exporter cannot be used: "+err.Error(),
+		return nil, failure.Usage("configuration", "operations.source is kafka, but its exporter cannot be used: "+err.Error(),
 			"see docs/guides/integrate/audit.md")
 	}
 	source := &opsstore.Topics{Store: store, Connect: reader.Connect, Names: reader.Topics, JSON: reader.JSON, Log: n.log.With("part", "operations store")}

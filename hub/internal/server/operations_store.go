@@ -7,6 +7,7 @@ import (
 	enginenode "github.com/payhub/payhub/engine/node"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/ops/opsstore"
+	"github.com/payhub/payhub/internal/platform/failure"
 )
 
 // openStore opens the operations store, or returns nil if the node has none. A node without an engine can read only a PostgreSQL store,
@@ -23,7 +24,7 @@ func openStore(ctx context.Context, n *node) (*ops.Store, error) {
 	store, err := ops.Open(ctx, address,
 		ops.Retention(n.Operations.Retention), ops.Standby(n.Operations.Standby), ops.Log(n.log), ops.Jobs(n.telemetry.Jobs))
 	if err != nil {
-		return nil, failed("start", err.Error(), hint)
+		return nil, failure.New("start", err.Error(), hint)
 	}
 	n.onStop("operations store", func(context.Context) error { return store.Close() })
 	return store, nil

@@ -10,6 +10,7 @@ import (
 
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/connect"
 	"github.com/payhub/payhub/hub/internal/execution/executor"
 	"github.com/payhub/payhub/hub/internal/rules/grant"
 	"github.com/payhub/payhub/hub/internal/rules/velocity"
@@ -27,13 +28,13 @@ func payerLimits(h *Host) (tenantLimits, error) {
 		}
 		zone, err := time.LoadLocation(cmp.Or(t.Reconciliation.TimeZone, t.AccountSystem.TimeZone))
 		if err != nil {
-			return nil, tenantFailure(t.ID, err)
+			return nil, connect.TenantFailure(t.ID, err)
 		}
 		limits := velocity.Limits{Engine: h.Client, Zone: zone, Heads: &velocity.Heads{}}
 		for i, written := range t.PayerLimits {
 			limit, err := payerLimit(written, h.Engine.Idempotency.Retention)
 			if err != nil {
-				return nil, tenantFailure(t.ID, fmt.Errorf("payerLimits: limit %d: %w", i+1, err))
+				return nil, connect.TenantFailure(t.ID, fmt.Errorf("payerLimits: limit %d: %w", i+1, err))
 			}
 			limits.List = append(limits.List, limit)
 		}

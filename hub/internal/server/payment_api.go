@@ -26,6 +26,7 @@ import (
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/callback"
 	"github.com/payhub/payhub/internal/ops"
+	"github.com/payhub/payhub/internal/platform/failure"
 	"github.com/payhub/payhub/internal/platform/signature"
 )
 
@@ -33,11 +34,11 @@ import (
 func startPaymentAPI(h *Host, tenants *tenant.Directory, gateway *ownGateway, store *ops.Store) (*api.API, *payroll.Service, error) {
 	verifiers, err := readVerifiers(tenants)
 	if err != nil {
-		return nil, nil, failed("start", "hub.tenants: "+err.Error(), "")
+		return nil, nil, failure.New("start", "hub.tenants: "+err.Error(), "")
 	}
 	policies, err := callbackPolicies(tenants, hubKeyFile(h.Loaded))
 	if err != nil {
-		return nil, nil, failed("start", "hub.tenants: "+err.Error(), "")
+		return nil, nil, failure.New("start", "hub.tenants: "+err.Error(), "")
 	}
 	if gateway != nil && h.Hub.Gateway == "" {
 		h.intake.Admit = gateway.admit
@@ -58,7 +59,7 @@ func startPaymentAPI(h *Host, tenants *tenant.Directory, gateway *ownGateway, st
 	payments.Register(l.routes)
 	agreements, err := newAgreements(h)
 	if err != nil {
-		return nil, nil, failed("start", "hub.tenants: "+err.Error(), "")
+		return nil, nil, failure.New("start", "hub.tenants: "+err.Error(), "")
 	}
 	routes := &rest.Server{Mux: l.routes, Tenants: tenants, Verifiers: verifiers, Now: time.Now, Log: h.log}
 	routes.Start()

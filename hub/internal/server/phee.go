@@ -3,61 +3,118 @@ package server
 import (
 	"cmp"
 	"context"
+	"net/http"
 	"os"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams"
-	adapter "github.com/payhub/payhub/adapters/mojaloop"
+	"github.com/payhub/payhub/adapters/mojaloop"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/internal/clients/api"
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
-	"github.com/payhub/payhub/hub/internal/orders/intake"
-	"github.com/payhub/payhub/hub/internal/records/restored"
-	"github.com/payhub/payhub/internal/phee"
+	"github.com/payhub/payhub/hub/internal/phee/flowend"
+	pheeworkers "github.com/payhub/payhub/hub/internal/phee/workers"
+	"github.com/payhub/payhub/hub/internal/server/telemetry"
+	"github.com/payhub/payhub/internal/ops"
+	"github.com/payhub/payhub/internal/payment/admitted"
+	"github.com/payhub/payhub/internal/payment/amscall"
 	"github.com/payhub/payhub/internal/phee/dialect"
-	"github.com/payhub/payhub/internal/phee/mojaloop"
+	"github.com/payhub/payhub/internal/phee/jobs"
 	"github.com/payhub/payhub/internal/phee/observer"
-	"github.com/payhub/payhub/internal/phee/scheme"
+	"github.com/payhub/payhub/internal/platform/periodic"
 	"github.com/payhub/payhub/internal/platform/signature"
-	"github.com/payhub/payhub/internal/sim/switchsim"
 )
 
-// openPhee serves the jobs of Payment Hub EE's workers, so that its flows run unchanged (payhub deploy --dfsp). Dev adds the mock
-// connector and, if no tenant uses these flows over Mojaloop, a simulated switch between the tenants.
-func openPhee(h *Host, tenants []config.Tenant) (c Scheme, err error) {
+// This file puts the code for payments without legs in place. That code is in hub/internal/phee.
+
+// pheeWorkers is the part of a Host that serves flows without legs.
+type pheeWorkers struct{ *pheeworkers.Workers }
+
+func newPheeWorkers(h *Host) pheeWorkers {
+	o := pheeworkers.Options{
+		Settings: h.Loaded, Engine: h.Client, Log: h.log, Participants: h.participants, Tokens: h.darajaTokens,
+		Systems: func() (jobs.Systems, error) { return h.accountSystems() },
+		HTTP:    func(tenant string, limits config.Limits) *http.Client { return h.limitedClient(tenant, limits, nil) },
+	}
+	if h.dev {
+		o.Simulate = func(provider string) (string, string, error) { return simulateProvider(h, provider) }
+	}
+	return pheeWorkers{pheeworkers.New(o)}
+}
+
+func openGSMA(h *Host, _ []config.Tenant) (Scheme, error) {
+	c, err := h.phee.GSMA(h.Inbox)
+	return Scheme(c), err
+}
+
+func openMPESA(h *Host, _ []config.Tenant) (Scheme, error) {
+	c, err := h.phee.MPESA(h.Inbox)
+	return Scheme(c), err
+}
+
+// openPhee serves the jobs of Payment Hub EE's workers.
+func openPhee(h *Host, tenants []config.Tenant) (Scheme, error) {
 	if !h.HasRole("connectors") {
-		return c, nil
+		return Scheme{}, nil
 	}
-	parts := phee.Parts{
-		Tenants: tenantIDs(tenants), Engine: h.Client, Inbox: h.Inbox, Inbound: &mojaloop.Inbound{Inbox: h.Inbox, Engine: h.Client}, Mocks: h.dev,
+	participants, err := participantsOf(h, tenants, usesPheeFlows)
+	if err != nil {
+		return Scheme{}, err
 	}
-	if parts.Systems, err = h.accountSystems(); err != nil {
-		return c, err
+	shared, ofTenants, err := h.phee.Published(h.Inbox, participants)
+	for _, build := range ofTenants {
+		h.workers.serveOnDemand("phee", build)
 	}
-	if parts.Providers, err = h.wallets(); err != nil {
-		return c, err
+	return Scheme{Handlers: shared}, err
+}
+
+// schemeServer serves the switch's requests to a tenant.
+func schemeServer(h *Host, t config.Tenant, p *mojaloop.Participant) *mojaloop.Server {
+	if usesPheeFlows(t) {
+		return h.phee.SchemeServer(p, h.Inbox)
 	}
-	if parts.MPESA, err = h.businesses(); err != nil {
-		return c, err
+	return mojaloop.NewServer(p, h.starter, h.Inbox)
+}
+
+// openSharedSystem opens a tenant's default account system, which the ams.* jobs call too.
+func openSharedSystem(h *Host) func(config.Tenant) (ams.System, error) {
+	notesOf := h.phee.Notes()
+	return func(t config.Tenant) (ams.System, error) {
+		system, err := openAccountSystem(h.node, t, admitted.Routed{Otherwise: notesOf(t.ID)}, h.ledgers[t.ID])
+		if err != nil {
+			return nil, err
+		}
+		return amscall.OnlyWithLegs(system), nil
 	}
-	switch participants, err := participantsOf(h, tenants, usesPheeFlows); {
-	case err != nil:
-		return c, err
-	case len(participants) > 0:
-		parts.Scheme = scheme.Confirming{Scheme: scheme.New(participants, h.Client, time.Now), Log: h.Client}
-		parts.Outcome = adapter.NewOutcomes(participants, h.Client, api.TransferAPIs()...).Query
-	case h.dev:
-		parts.Scheme = switchsim.New(parts.Inbound, directory(parts.Tenants, parts.Systems))
+}
+
+// describeAccountSystemJobs returns the handlers of the ams.* jobs, for their description only.
+func describeAccountSystemJobs() []sdk.Handler { return jobs.Handlers(nil) }
+
+// startReaper serves the jobs that resolve stale holds, and keeps each tenant's reaper process running.
+func startReaper(ctx context.Context, h *Host) error {
+	handlers, err := h.phee.ReaperHandlers(ctx, func(ctx context.Context, p contract.EndedPayment, change contract.Change) error {
+		return paymentChanged(ctx, h.Client, p, change)
+	})
+	if len(handlers) == 0 {
+		return err
 	}
-	barrier := restored.NewBarrier(h.Client)
-	for _, id := range parts.Tenants {
-		h.workers.serveOnDemand("phee", func() []sdk.Handler { return awaitRecovery(h, barrier, parts.OfTenant(id)) })
-	}
-	return Scheme{Handlers: parts.Shared()}, nil
+	h.workers.serve("reaper", handlers)
+	supervise, warnings := h.phee.SuperviseReapers()
+	h.onWarnings(warnings)
+	h.startJob(periodic.ReaperSupervision, supervise)
+	return nil
+}
+
+// otherFlows lets the metrics count the payments without legs.
+func otherFlows() telemetry.OtherFlows { return flowend.New() }
+
+// sweepStalledFlows watches for payments without legs that have stalled.
+func sweepStalledFlows(h *Host, store *ops.Store) {
+	h.startJob(periodic.ObservedSweep, h.phee.Sweep(store))
 }
 
 // usesPheeFlows reports whether a tenant's Mojaloop messages go to Payment Hub EE's flows. By default they do if it pays with a published one.
@@ -70,31 +127,6 @@ func usesPheeFlows(t config.Tenant) bool {
 // importers lists the tenants that have payments from Payment Hub EE.
 func importers(tenants []config.Tenant) []string {
 	return tenantIDs(slices.DeleteFunc(slices.Clone(tenants), func(t config.Tenant) bool { return !t.ImportedPayments }))
-}
-
-// schemeServer serves the switch's requests to a tenant.
-func schemeServer(t config.Tenant, p *adapter.Participant, starter *intake.Starter, box adapter.Inbox) *adapter.Server {
-	if !usesPheeFlows(t) {
-		return adapter.NewServer(p, starter, box)
-	}
-	client := starter.Client
-	in := &mojaloop.Inbound{Inbox: box, Engine: client}
-	return adapter.NewServer(p, scheme.NewEngine(client, in, p), scheme.NewInbox(box, client, time.Now))
-}
-
-// directory finds a party's tenant by querying each account system in order.
-func directory(tenants []string, systems systemsByTenant) switchsim.Directory {
-	return func(ctx context.Context, party contract.Party) (string, bool) {
-		for _, id := range tenants {
-			if system, ok := systems(id); ok {
-				found := system.LookupParty(ctx, ams.PartyID{Type: party.Type, Identifier: party.ID, SubID: party.SubID})
-				if _, known := found.Value(); known {
-					return id, true
-				}
-			}
-		}
-		return "", false
-	}
 }
 
 // dialectOf returns nil for a tenant that keeps nothing of Payment Hub EE.

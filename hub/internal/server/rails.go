@@ -11,6 +11,7 @@ import (
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
+	"github.com/payhub/payhub/hub/internal/connect"
 	"github.com/payhub/payhub/hub/internal/execution/executor"
 	"github.com/payhub/payhub/hub/internal/execution/places"
 	"github.com/payhub/payhub/hub/internal/server/devrail"
@@ -52,7 +53,7 @@ func openRails(h *Host) (places.Set, error) {
 				Engine: h.Client, Now: h.now, Log: h.log.With("tenant", t.ID, "rail", r.ID),
 			}
 			if err := configureRail(h.node, c, r, h.RailSettings(i, j), keys); err != nil {
-				return nil, tenantFailure(t.ID, fmt.Errorf("rail %s: %w", r.ID, err))
+				return nil, connect.TenantFailure(t.ID, fmt.Errorf("rail %s: %w", r.ID, err))
 			}
 			opened = append(opened, c)
 		}

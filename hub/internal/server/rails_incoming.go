@@ -17,6 +17,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/execution/receipts"
 	"github.com/payhub/payhub/internal/payment/journal"
 	"github.com/payhub/payhub/internal/platform/periodic"
+	"github.com/payhub/payhub/internal/platform/retry"
 )
 
 // firstRailCheck lets the listeners serve before a rail's balance and its lost incoming payments are first read.
@@ -44,7 +45,7 @@ func serveRails(h *Host, payments *api.API) ([]string, error) {
 
 func startRailJobs(h *Host, c *places.Configured, intake places.Intake) {
 	h.background(func(ctx context.Context) {
-		sleep(ctx, firstRailCheck)
+		retry.Sleep(ctx, firstRailCheck)
 		h.telemetry.Jobs.Run(ctx, periodic.RailCheck.For(c.Place.String()), func(ctx context.Context, _ time.Time) error {
 			c.ReadBalance(ctx)
 			return c.Recover(ctx, intake)

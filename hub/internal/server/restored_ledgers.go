@@ -13,11 +13,11 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
-
 	"github.com/payhub/payhub/engine/backup"
 	"github.com/payhub/payhub/engine/raftlog"
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/records/settings"
+	"github.com/payhub/payhub/internal/platform/failure"
 )
 
 const (
@@ -48,14 +48,14 @@ func restoreNote(c *config.Loaded, dev bool) (*backup.Note, error) {
 func checkRestoredLedgers(ctx context.Context, c *config.Loaded, dev bool) error {
 	note, err := restoreNote(c, dev)
 	if err != nil || note == nil {
-		return startFailure(err)
+		return failure.AtStart(err)
 	}
 	neverOpened := func(r backup.Restored) bool { return raftlog.Restored(c.Engine.Data, uint16(r.Partition)) }
 	if !slices.ContainsFunc(note.Own, neverOpened) {
 		return nil
 	}
 	if err := missingLedgers(ctx, c, c.Hub.Tenants); err != nil {
-		return failed("start", err.Error(), ledgerHint)
+		return failure.New("start", err.Error(), ledgerHint)
 	}
 	return nil
 }

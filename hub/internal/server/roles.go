@@ -6,6 +6,7 @@ import (
 
 	"github.com/payhub/payhub/hub/internal/records/refund"
 	"github.com/payhub/payhub/internal/ops"
+	"github.com/payhub/payhub/internal/platform/failure"
 )
 
 // startRoles starts the parts of the node's roles, each after those that it needs.
@@ -85,7 +86,7 @@ func startCluster(ctx context.Context, p process) (g *ownGateway, store *ops.Sto
 func startConnectors(ctx context.Context, h *Host, store *ops.Store) error {
 	general, err := generalHandlers(h)
 	if err != nil {
-		return startFailure(err)
+		return failure.AtStart(err)
 	}
 	h.workers.serve("connectors", general)
 	if len(h.Hub.Tenants) == 0 {

@@ -13,6 +13,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/server/telemetry"
+	"github.com/payhub/payhub/internal/platform/failure"
 	"github.com/payhub/payhub/internal/sim/simhub"
 )
 
@@ -99,7 +100,7 @@ func Run(ctx context.Context, o Options) error {
 	}
 	if o.Dev == nil {
 		if err := checkSafeStart(ctx, o.Config); err != nil {
-			return usage("configuration", err.Error(), "")
+			return failure.Usage("configuration", err.Error(), "")
 		}
 	}
 	if err := checkLedgerFiles(o.Config); err != nil {
@@ -152,7 +153,7 @@ func run(ctx context.Context, o Options, start func(context.Context, process) er
 func startTracing(ctx context.Context, n *node) error {
 	stop, err := n.telemetry.StartTracing(ctx)
 	if err != nil {
-		return usage("configuration", "tracing.endpoint: "+err.Error(), "")
+		return failure.Usage("configuration", "tracing.endpoint: "+err.Error(), "")
 	}
 	n.onStop("tracing", stop)
 	return nil
@@ -168,7 +169,7 @@ func serve(ctx context.Context, n *node, addresses map[string]string) error {
 	started, logged := time.Now(), time.Now()
 	for reasons := n.notStarted(); len(reasons) > 0; reasons = n.notStarted() {
 		if time.Since(started) > time.Minute && !n.Clustered() {
-			return failed("start", fmt.Sprintf("not ready after a minute: %v", reasons), "see the log above")
+			return failure.New("start", fmt.Sprintf("not ready after a minute: %v", reasons), "see the log above")
 		}
 		if time.Since(logged) > notReadyLogInterval {
 			logged = time.Now()
@@ -211,5 +212,5 @@ func leave(n *node) error {
 }
 
 func fatalFailure(err error) error {
-	return failed("payhub", err.Error(), "nothing is acknowledged after this; fix the cause and restart")
+	return failure.New("payhub", err.Error(), "nothing is acknowledged after this; fix the cause and restart")
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/records/settings"
 	"github.com/payhub/payhub/internal/auth/guard"
+	"github.com/payhub/payhub/internal/platform/retry"
 )
 
 // Propose implements admin.SettingsService. It calls no address of the document, which has not been approved yet.
@@ -140,7 +141,7 @@ func (f *follower) Apply(ctx context.Context, action contract.OperatorAction, c 
 	v, err := f.Append(ctx, action, c)
 	if err == nil {
 		f.recordApplied(v, c)
-		sleep(ctx, settings.LeaseTerm) // the action reports success only when no lease of an older version is left
+		retry.Sleep(ctx, settings.LeaseTerm) // the action reports success only when no lease of an older version is left
 	}
 	return v, err
 }

@@ -10,7 +10,9 @@ import (
 	"github.com/payhub/payhub/engine/dataformat"
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/records/settings"
+	"github.com/payhub/payhub/internal/platform/failure"
 	"github.com/payhub/payhub/internal/platform/network"
+	"github.com/payhub/payhub/internal/platform/retry"
 )
 
 const (
@@ -56,7 +58,7 @@ func (f *follower) start(ctx context.Context) error {
 		}
 	}
 	p.background(func(ctx context.Context) {
-		for sleep(ctx, pause) {
+		for retry.Sleep(ctx, pause) {
 			pause = f.catchUp(ctx)
 		}
 	})
@@ -80,7 +82,7 @@ func (f *follower) connect() error {
 	}
 	client, err := sdk.Dial(p.listeners.address(listenGRPC), sdk.WithGRPC(p.listeners.unmetered, network.GRPC()))
 	if err != nil {
-		return startFailure(err)
+		return failure.AtStart(err)
 	}
 	f.durable.onStop("client for settings", func(context.Context) error { return client.Close() })
 	f.Engine, p.workers.polling = client, client

@@ -10,6 +10,7 @@ import (
 	"github.com/payhub/payhub/connectors/http"
 	"github.com/payhub/payhub/connectors/notify"
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/internal/platform/failure"
 )
 
 // BuiltinConnector is a connector that `payhub connector run` can serve alone.
@@ -27,9 +28,7 @@ var BuiltinConnectors = []BuiltinConnector{
 			return nil, err
 		}
 		return accountSystemHandlers(h)
-	}, func() []sdk.Handler {
-		return amsJobHandlers(nil)
-	}},
+	}, describeAccountSystemJobs},
 	{"general", "HTTP calls, webhooks and e-mail", func(_ context.Context, h *Host) ([]sdk.Handler, error) {
 		return generalHandlers(h)
 	}, func() []sdk.Handler {
@@ -73,11 +72,11 @@ func startBuiltins(ctx context.Context, h *Host, names []string) error {
 	for _, name := range names {
 		i := slices.IndexFunc(BuiltinConnectors, func(b BuiltinConnector) bool { return b.Name == name })
 		if i < 0 {
-			return usage("connector", fmt.Sprintf("there is no connector %q", name), "the connectors are: "+BuiltinNames())
+			return failure.Usage("connector", fmt.Sprintf("there is no connector %q", name), "the connectors are: "+BuiltinNames())
 		}
 		handlers, err := BuiltinConnectors[i].handlers(ctx, h)
 		if err != nil {
-			return startFailure(err)
+			return failure.AtStart(err)
 		}
 		all = append(all, handlers...)
 	}

@@ -13,13 +13,14 @@ import (
 	"github.com/payhub/payhub/hub/internal/records/deployed"
 	"github.com/payhub/payhub/hub/internal/rules/velocity"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/platform/failure"
 )
 
 // serveStarts serves the jobs by which flows start payments, and ask their callers.
 func serveStarts(h *Host, models *deployed.Models) error {
 	grants, err := readGrants(h)
 	if err != nil {
-		return failed("start", "hub.tenants: "+err.Error(), "")
+		return failure.New("start", "hub.tenants: "+err.Error(), "")
 	}
 	service := &starts.Service{
 		Client: h.Client, Orders: h.intake, Grants: grants, Models: models, Retention: h.Engine.Idempotency.Retention,

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/internal/platform/failure"
 )
 
 // maxTenants is the number that a node is tested to serve in 1 GiB. Settings in the log are never checked against it: a site that has
@@ -20,7 +21,8 @@ func checkTenantCount(count, inForce int) error {
 
 func checkTenantsOfFile(c *config.Loaded) error {
 	if err := checkTenantCount(len(c.Hub.Tenants), 0); err != nil {
-		return usage("configuration", err.Error(), "if an earlier release has applied them with payhub config apply, shorten only the file")
+		return failure.Usage("configuration", err.Error(),
+			"if an earlier release has applied them with payhub config apply, shorten only the file")
 	}
 	return nil
 }

@@ -114,23 +114,6 @@ func tenantIDs(tenants []config.Tenant) (ids []string) {
 	return ids
 }
 
-// perTenant opens a client for each tenant and returns their lookup. T is an interface, and open returns nil for a tenant without one.
-func perTenant[T any](tenants []config.Tenant, open func(config.Tenant) (T, error)) (func(tenant string) (T, bool), error) {
-	clients := map[string]T{}
-	for _, t := range tenants {
-		client, err := open(t)
-		if err != nil {
-			return nil, tenantFailure(t.ID, err)
-		}
-		clients[t.ID] = client
-	}
-	return func(tenant string) (T, bool) { return clients[tenant], any(clients[tenant]) != nil }, nil
-}
-
-func tenantFailure(id string, err error) error {
-	return failed("start", "hub.tenants: "+id+": "+err.Error(), "")
-}
-
 func feesOf(f config.Fees) tenant.Fees {
 	return tenant.Fees{
 		Accounts: f.Accounts, Rounding: money.Rounding(f.Rounding), Refundable: f.Refundable, MaxPercent: f.MaxPercent, MaxFlat: f.MaxFlat,

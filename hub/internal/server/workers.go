@@ -8,13 +8,11 @@ import (
 	"strings"
 	"time"
 
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/credentials"
-	"google.golang.org/grpc/status"
-
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/gatewaypb"
+	"github.com/payhub/payhub/internal/platform/failure"
 	"github.com/payhub/payhub/internal/platform/network"
+	"google.golang.org/grpc/credentials"
 )
 
 // workers runs the job workers of a node.
@@ -118,11 +116,11 @@ func (w *workers) health() http.Handler {
 func dialGateway(p process) (*sdk.Client, error) {
 	address, options, err := gatewayTarget(p)
 	if err != nil {
-		return nil, startFailure(err)
+		return nil, failure.AtStart(err)
 	}
 	client, err := sdk.Dial(address, append(options, sdk.WithGRPC(network.GRPC()))...)
 	if err != nil {
-		return nil, failed("start", "gateway "+address+": "+err.Error(), "")
+		return nil, failure.New("start", "gateway "+address+": "+err.Error(), "")
 	}
 	p.onStop("gateway client", func(context.Context) error { return client.Close() })
 	if !p.HasRole("engine") && !p.HasRole("gateway") {
@@ -132,13 +130,14 @@ func dialGateway(p process) (*sdk.Client, error) {
 	}
 	p.workers.client = client
 	p.workers.metrics, err = sdk.NewMetrics(p.telemetry.Metrics)
-	return client, startFailure(err)
+	return client, failure.AtStart(err)
 }
 
 func gatewayTarget(p process) (address string, options []sdk.ClientOption, err error) {
 	switch address = p.Hub.Gateway; {
 	case address == "" && p.listeners.bound[listenGRPC] == nil:
-		return "", nil, failed("start", "hub.gateway is empty and this node has no gateway of its own", "name a gateway, or give the node the role gateway")
+		return "", nil, failure.New("start", "hub.gateway is empty and this node has no gateway of its own",
+			"name a gateway, or give the node the role gateway")
 	case address == "":
 		options, err = p.listeners.access.OwnCredentials()
 		return p.listeners.address(listenGRPC), append(options, sdk.WithGRPC(p.listeners.inProcess...)), err
@@ -147,16 +146,11 @@ func gatewayTarget(p process) (address string, options []sdk.ClientOption, err e
 	}
 	host, _, err := net.SplitHostPort(address)
 	if err != nil {
-		return "", nil, failed("start", "hub.gateway: "+err.Error(), "write host:port")
+		return "", nil, failure.New("start", "hub.gateway: "+err.Error(), "write host:port")
 	}
 	source, err := openCertificates(p.node, "hub", p.Hub.Security)
 	if err != nil {
 		return "", nil, err
 	}
 	return address, []sdk.ClientOption{sdk.WithTLS(credentials.NewTLS(source.ClientOf(host)))}, nil
-}
-
-// temporary reports whether a call to the engine may succeed if it is repeated.
-func temporary(err error) bool {
-	return slices.Contains([]codes.Code{codes.ResourceExhausted, codes.Unavailable, codes.DeadlineExceeded, codes.Aborted}, status.Code(err))
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/internal/platform/transient"
 )
 
 // A job stream costs goroutines and polls at every partition. Job types that exist once for each tenant therefore get their streams only
@@ -52,7 +53,7 @@ func (s *generations) subscribeOnDemand(ctx context.Context) {
 	reading, cancel := context.WithTimeout(ctx, demandTimeout)
 	defer cancel()
 	inUse, err := sdk.JobTypesInUse(reading, w.polling)
-	if ctx.Err() != nil || temporary(err) { // The open job streams warn of an engine that stays unavailable.
+	if ctx.Err() != nil || transient.Is(err) { // The open job streams warn of an engine that stays unavailable.
 		return
 	}
 	if err != nil {

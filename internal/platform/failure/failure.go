@@ -1,44 +1,44 @@
+// Package failure has the errors that end a command. They are ready to print, as `what: why (hint)`.
 package failure
 
 import "errors"
 
-// failure is an error that is ready to print, as `what: why (hint)`.
 type failure struct {
-	text  string
-	usage bool
+	text    string
+	isUsage bool
 }
 
 // Error implements error.
 func (f *failure) Error() string { return f.text }
 
-func failed(what, why, hint string) error { return newFailure(what, why, hint, false) }
+// New returns a failure. The hint may be empty.
+func New(what, why, hint string) error { return newFailure(what, why, hint, false) }
 
-// usage is a failure that a setting or flag causes.
-func usage(what, why, hint string) error { return newFailure(what, why, hint, true) }
+// Usage returns a failure that a setting or flag causes.
+func Usage(what, why, hint string) error { return newFailure(what, why, hint, true) }
 
-func newFailure(what, why, hint string, usage bool) error {
+func newFailure(what, why, hint string, isUsage bool) error {
 	if hint != "" {
 		why += " (" + hint + ")"
 	}
-	return &failure{what + ": " + why, usage}
+	return &failure{what + ": " + why, isUsage}
 }
 
-// startFailure returns the failure within err, or makes err one. It returns nil for nil.
-func startFailure(err error) error {
-	var known *failure
-	switch {
-	case err == nil:
+// AtStart returns the failure within err, or makes err one of a node's start. It returns nil for nil.
+func AtStart(err error) error {
+	if err == nil {
 		return nil
-	case errors.As(err, &known):
+	}
+	if known, is := errors.AsType[*failure](err); is {
 		return known
 	}
-	return failed("start", err.Error(), "")
+	return New("start", err.Error(), "")
 }
 
 // IsUsage reports whether a wrong setting or flag caused err.
 func IsUsage(err error) bool {
-	var f *failure
-	return errors.As(err, &f) && f.usage
+	f, is := errors.AsType[*failure](err)
+	return is && f.isUsage
 }
 
 // Innermost returns the cause at the end of a chain of errors.

@@ -7,10 +7,9 @@ import (
 	"net"
 	"strings"
 
+	"github.com/payhub/payhub/internal/platform/failure"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
-
-	"github.com/payhub/payhub/hub/internal/server"
 )
 
 // The exit codes.
@@ -59,7 +58,7 @@ func AsFailure(err error) *Failure {
 	if errors.As(err, &f) {
 		return f
 	}
-	if server.IsUsage(err) {
+	if failure.IsUsage(err) {
 		return &Failure{Why: err.Error(), Code: ExitUsage}
 	}
 	if text := err.Error(); strings.HasPrefix(text, "unknown command") {
@@ -104,7 +103,7 @@ func (a *App) ofHTTP(what string, err error) error {
 }
 
 // Innermost strips the wrapping from an error, for a shorter message.
-var Innermost = server.Innermost
+var Innermost = failure.Innermost
 
 // HasStatus reports whether an error is a response with the given HTTP status.
 func HasStatus(err error, status int) bool { return err != nil && AsFailure(err).HTTPStatus == status }

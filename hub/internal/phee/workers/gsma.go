@@ -8,25 +8,26 @@ import (
 
 	"github.com/payhub/payhub/connectors/gsma"
 	"github.com/payhub/payhub/hub/internal/config"
-	"github.com/payhub/payhub/hub/internal/server/simulator"
+	"github.com/payhub/payhub/hub/internal/connect"
 	pheegsma "github.com/payhub/payhub/internal/phee/gsma"
 	"github.com/payhub/payhub/internal/phee/mobile"
+	"github.com/payhub/payhub/internal/phee/shape"
 	"github.com/payhub/payhub/internal/platform/oauth"
 	"golang.org/x/oauth2/clientcredentials"
 )
 
 const gsmaCallbacks = "/gsma/callbacks"
 
-// openGSMA serves the retired flow and its copies, which pay through a GSMA provider. A callback about any other payment goes to
-// Payment Hub EE's flows. The host opens the tenants' clients, because phee and the reaper share them.
-func openGSMA(h *Host, _ []config.Tenant) (Scheme, error) {
-	wallets, err := h.wallets()
-	if err != nil || !h.HasRole("connectors") {
-		return Scheme{}, err
+// GSMA serves the retired flow and its copies, which pay through a GSMA provider. A callback about any other payment goes to
+// Payment Hub EE's flows.
+func (w *Workers) GSMA(inbox shape.Inbox) (Connector, error) {
+	wallets, err := w.wallets()
+	if err != nil || !w.Settings.HasRole("connectors") {
+		return Connector{}, err
 	}
-	rails := mobile.Rails{Wallets: func(tenant string) (mobile.Wallets, bool) { return wallets(tenant) }, Engine: h.Client, Inbox: h.Inbox}
-	phee := pheegsma.Connector{Providers: wallets, Engine: h.Client, Inbox: h.Inbox}
-	return Scheme{
+	rails := mobile.Rails{Wallets: func(tenant string) (mobile.Wallets, bool) { return wallets(tenant) }, Engine: w.Engine, Inbox: inbox}
+	phee := pheegsma.Connector{Providers: wallets, Engine: w.Engine, Inbox: inbox}
+	return Connector{
 		Handlers: rails.WalletHandlers(), Path: gsmaCallbacks,
 		Callbacks: gsma.Callbacks(gsmaCallbacks, func(ctx context.Context, c gsma.Notification) error {
 			switch own, err := rails.Owns(ctx, c.Tenant, c.TransactionID); {
@@ -41,26 +42,26 @@ func openGSMA(h *Host, _ []config.Tenant) (Scheme, error) {
 }
 
 // openWallets opens the tenants' GSMA providers. In dev, tenants without one get a simulator.
-func openWallets(h *Host) (pheegsma.Providers, error) {
-	simulated, err := simulate(h, listenGSMA, simulator.GSMA())
+func (w *Workers) openWallets() (pheegsma.Providers, error) {
+	simulated, hub, err := w.simulated("gsma")
 	if err != nil {
 		return nil, err
 	}
-	return perTenant(h.Hub.Tenants, func(t config.Tenant) (pheegsma.Provider, error) {
-		if t.GSMA.URL == "" && h.dev {
-			t.GSMA.URL, t.GSMA.CallbackURL = simulated, "http://"+h.listeners.address(listenHTTP)
+	return connect.PerTenant(w.tenants(), func(t config.Tenant) (pheegsma.Provider, error) {
+		if t.GSMA.URL == "" && w.Simulate != nil {
+			t.GSMA.URL, t.GSMA.CallbackURL = simulated, hub
 		}
-		return openWallet(h, t.ID, t.GSMA)
+		return w.openWallet(t.ID, t.GSMA)
 	})
 }
 
-func openWallet(h *Host, tenant string, s config.GSMA) (pheegsma.Provider, error) {
+func (w *Workers) openWallet(tenant string, s config.GSMA) (pheegsma.Provider, error) {
 	if s.URL == "" {
 		return nil, nil
 	}
 	c := gsma.Config{
 		BaseURL: s.URL, CallbackURL: callbackURL(s.CallbackURL, gsmaCallbacks), Tenant: tenant, APIKey: s.APIKey, ClientID: s.ClientID,
-		HTTP: h.limitedClient(tenant, s.Limits, nil),
+		HTTP: w.HTTP(tenant, s.Limits),
 	}
 	if o := s.OAuth; o.TokenURL != "" {
 		registration := &clientcredentials.Config{TokenURL: o.TokenURL, ClientID: o.ClientID, ClientSecret: o.ClientSecret}

@@ -5,25 +5,26 @@ import (
 
 	"github.com/payhub/payhub/connectors/mpesa"
 	"github.com/payhub/payhub/hub/internal/config"
-	"github.com/payhub/payhub/hub/internal/server/simulator"
+	"github.com/payhub/payhub/hub/internal/connect"
 	"github.com/payhub/payhub/internal/phee/mobile"
 	pheempesa "github.com/payhub/payhub/internal/phee/mpesa"
+	"github.com/payhub/payhub/internal/phee/shape"
 )
 
 const mpesaCallbacks = "/mpesa/callbacks"
 
-// openMPESA serves the retired flow that collects through M-PESA. A callback about any other payment goes to Payment Hub EE's flows.
-func openMPESA(h *Host, _ []config.Tenant) (Scheme, error) {
-	if !h.HasRole("connectors") {
-		return Scheme{}, nil
+// MPESA serves the retired flow that collects through M-PESA. A callback about any other payment goes to Payment Hub EE's flows.
+func (w *Workers) MPESA(inbox shape.Inbox) (Connector, error) {
+	if !w.Settings.HasRole("connectors") {
+		return Connector{}, nil
 	}
-	businesses, err := h.businesses()
+	businesses, err := w.businesses()
 	if err != nil {
-		return Scheme{}, err
+		return Connector{}, err
 	}
-	rails := mobile.Rails{MPESA: func(tenant string) (mobile.MPESA, bool) { return businesses(tenant) }, Engine: h.Client, Inbox: h.Inbox}
-	phee := pheempesa.Connector{Providers: businesses, Engine: h.Client, Inbox: h.Inbox}
-	return Scheme{
+	rails := mobile.Rails{MPESA: func(tenant string) (mobile.MPESA, bool) { return businesses(tenant) }, Engine: w.Engine, Inbox: inbox}
+	phee := pheempesa.Connector{Providers: businesses, Engine: w.Engine, Inbox: inbox}
+	return Connector{
 		Handlers: rails.MPESAHandlers(), Path: mpesaCallbacks,
 		Callbacks: mpesa.Callbacks(mpesaCallbacks, func(ctx context.Context, c mpesa.Notification) error {
 			switch own, err := rails.Owns(ctx, c.Tenant, c.TransactionID); {
@@ -38,28 +39,29 @@ func openMPESA(h *Host, _ []config.Tenant) (Scheme, error) {
 }
 
 // openBusinesses opens the tenants' M-PESA clients. In dev, tenants without one get a simulator.
-func openBusinesses(h *Host) (pheempesa.Providers, error) {
-	simulated, err := simulate(h, listenMPESA, simulator.MPESA())
+func (w *Workers) openBusinesses() (pheempesa.Providers, error) {
+	simulated, hub, err := w.simulated("mpesa")
 	if err != nil {
 		return nil, err
 	}
-	return perTenant(h.Hub.Tenants, func(t config.Tenant) (pheempesa.Provider, error) {
-		if t.MPESA.URL == "" && h.dev {
+	return connect.PerTenant(w.tenants(), func(t config.Tenant) (pheempesa.Provider, error) {
+		if t.MPESA.URL == "" && w.Simulate != nil {
 			t.MPESA = config.MPESA{
-				URL: simulated, CallbackURL: "http://" + h.listeners.address(listenHTTP), Limits: t.MPESA.Limits,
+				URL: simulated, CallbackURL: hub, Limits: t.MPESA.Limits,
 				Shortcode: "174379", Passkey: "dev", ConsumerKey: "dev", ConsumerSecret: "dev",
 			}
 		}
-		return openBusiness(h, t.ID, t.MPESA)
+		return w.openBusiness(t.ID, t.MPESA)
 	})
 }
 
-func openBusiness(h *Host, tenant string, s config.MPESA) (pheempesa.Provider, error) {
+func (w *Workers) openBusiness(tenant string, s config.MPESA) (pheempesa.Provider, error) {
 	if s.URL == "" {
 		return nil, nil
 	}
 	return mpesa.New(mpesa.Config{
-		BaseURL: s.URL, CallbackURL: callbackURL(s.CallbackURL, mpesaCallbacks), Tenant: tenant, Shortcode: s.Shortcode, Passkey: s.Passkey, Till: s.Till,
-		ConsumerKey: s.ConsumerKey, ConsumerSecret: s.ConsumerSecret, HTTP: h.limitedClient(tenant, s.Limits, nil), Tokens: h.darajaTokens,
+		BaseURL: s.URL, CallbackURL: callbackURL(s.CallbackURL, mpesaCallbacks), Tenant: tenant, Shortcode: s.Shortcode,
+		Passkey: s.Passkey, Till: s.Till, ConsumerKey: s.ConsumerKey, ConsumerSecret: s.ConsumerSecret,
+		HTTP: w.HTTP(tenant, s.Limits), Tokens: w.Tokens,
 	})
 }

@@ -19,33 +19,33 @@ import (
 	"github.com/payhub/payhub/internal/platform/periodic"
 )
 
-// observedNotes returns where each tenant's adapter records its intents for the payments without legs.
-func observedNotes(h *Host) func(tenantID string) guard.Notes {
+// Notes returns where each tenant's adapter records its intents for the payments without legs.
+func (w *Workers) Notes() func(tenantID string) guard.Notes {
 	var tenants []notes.Tenant
-	for _, t := range h.Hub.Tenants {
+	for _, t := range w.tenants() {
 		tenants = append(tenants, notes.Tenant{ID: t.ID, OverScheme: t.Scheme == tenant.SchemeMojaloop})
 	}
 	return func(tenantID string) guard.Notes {
-		return notes.InJournals(h.Client, tenantID, tenants, api.TransferAPIs())
+		return notes.InJournals(w.Engine, tenantID, tenants, api.TransferAPIs())
 	}
 }
 
-// sweepObservedPayments watches for payments without legs that have stalled.
-func sweepObservedPayments(h *Host, store *ops.Store) {
+// Sweep returns a job that watches for payments without legs that have stalled.
+func (w *Workers) Sweep(store *ops.Store) periodic.Func {
 	hasStalled := func(ctx context.Context, p *payment.Payment, instance int64, since time.Time) (bool, error) {
 		wait, err := store.WaitOf(ctx, p, instance)
 		return wait.HasStalled(since.UnixMilli()), err
 	}
-	h.startJob(periodic.ObservedSweep, watch.Sweep(h.Client, store, h.Hub.StallTimeout, hasStalled))
+	return watch.Sweep(w.Engine, store, w.Settings.Hub.StallTimeout, hasStalled)
 }
 
-// awaitRecovery keeps a restored flow without legs from paying through a connector, because it may have been cancelled after the backup.
-func awaitRecovery(h *Host, barrier *restored.Barrier, handlers []sdk.Handler) []sdk.Handler {
+// AwaitRecovery keeps a restored flow without legs from paying through a connector, because it may have been cancelled after the backup.
+func (w *Workers) AwaitRecovery(barrier *restored.Barrier, handlers []sdk.Handler) []sdk.Handler {
 	check := func(ctx context.Context, instance int64) error {
 		if barrier.Check(ctx, time.Time{}) == nil {
 			return nil
 		}
-		view, err := h.Client.LookupInstance(ctx, instance)
+		view, err := w.Engine.LookupInstance(ctx, instance)
 		if err == nil { // Only an instance with an idempotency key has an age, so all others wait.
 			err = barrier.Check(ctx, view.CreatedAt)
 		}
@@ -63,8 +63,9 @@ func awaitRecovery(h *Host, barrier *restored.Barrier, handlers []sdk.Handler) [
 	return guarded
 }
 
-// amsJobHandlers serves the ams.* jobs, with a health check for each tenant.
-func amsJobHandlers(systems jobs.Systems, tenants ...string) []sdk.Handler {
+// AccountSystemHandlers serve the ams.* jobs, with a health check for each tenant.
+func (w *Workers) AccountSystemHandlers(systems jobs.Systems) []sdk.Handler {
+	systems, tenants := w.fenced(systems), w.Settings.TenantIDs()
 	handlers := jobs.Handlers(systems)
 	for i, handler := range handlers {
 		handlers[i] = handler.With(jobs.Reads(systems, tenants...)...)

@@ -23,56 +23,57 @@ const (
 	holdInterval = 10 * time.Minute // between checks
 )
 
-// startReaper serves the jobs that resolve stale holds, and keeps each tenant's reaper process running.
-func startReaper(ctx context.Context, h *Host) error {
-	n, client := h.node, h.Client
-	systems, err := h.accountSystems()
+// Changed reports a late change of an ended payment.
+type Changed func(context.Context, contract.EndedPayment, contract.Change) error
+
+// ReaperHandlers serve the jobs that resolve stale holds. There are none on an engine other than payhub's.
+func (w *Workers) ReaperHandlers(ctx context.Context, changed Changed) ([]sdk.Handler, error) {
+	client := w.Engine
+	systems, err := w.Systems()
 	if err != nil {
-		return err
+		return nil, err
 	}
-	wallets, err := h.wallets()
+	wallets, err := w.wallets()
 	if err != nil {
-		return err
+		return nil, err
 	}
 	if _, err := client.Lookup(ctx, sdk.OnceKey{Tenant: "probe", API: "reaper", Key: "probe"}); errors.Is(err, sdk.ErrNotSupported) {
-		n.log.Warn("stale holds are not checked: this needs payhub's own engine")
-		return nil
+		w.Log.Warn("stale holds are not checked: this needs payhub's own engine")
+		return nil, nil
 	}
 	notify := func(change contract.Change) reaper.Changed {
 		return func(ctx context.Context, payment contract.EndedPayment) error {
-			return paymentChanged(ctx, client, payment, change)
+			return changed(ctx, payment, change)
 		}
 	}
-	scheme := carriers(n.Hub.Tenants, gsma.Connector{Providers: wallets, Engine: client}, reaper.Recorded(client, api.TransferAPIs()...), reaper.LocalScheme(systems))
-	handlers := reaper.Handlers(reaper.Options{
-		Systems: systems, Engine: client, Log: n.log, Payments: reaper.Lookups(client, api.TransferAPIs()...),
+	provider := gsma.Connector{Providers: wallets, Engine: client}
+	scheme := carriers(w.tenants(), provider, reaper.Recorded(client, api.TransferAPIs()...), reaper.LocalScheme(systems))
+	return reaper.Handlers(reaper.Options{
+		Systems: systems, Engine: client, Log: w.Log, Payments: reaper.Lookups(client, api.TransferAPIs()...),
 		Scheme:   watch.Decided(scheme, client, api.TransferAPIs()...),
 		Settle:   reaper.LateBookings(client, notify(contract.ChangeLateSuccess), api.TransferAPIs()...),
 		Released: reaper.Tells(client, notify(contract.ChangeRelease), api.TransferAPIs()...),
-	})
-	h.workers.serve("reaper", handlers)
-	superviseReapers(n, client)
-	return nil
+	}), nil
 }
 
 // fenced makes the release of a payment's hold wait until its payee cannot be paid, and rejects the keys of an earlier payment and
 // credits beyond the terms.
-func fenced(h *Host, systems jobs.Systems) jobs.Systems {
-	n, client, participants := h.node, h.Client, mojaloop.Participants{}
-	for id, open := range h.participants {
+func (w *Workers) fenced(systems jobs.Systems) jobs.Systems {
+	client, participants := w.Engine, mojaloop.Participants{}
+	for id, open := range w.Participants {
 		p, err := open()
 		if err != nil { // a node without the role hub starts without the scheme's keys
-			n.log.Warn("this node cannot query the scheme, so it keeps the holds of transfers in doubt", "tenant", id, "error", err)
+			w.Log.Warn("this node cannot query the scheme, so it keeps the holds of transfers in doubt", "tenant", id, "error", err)
 			p = nil
 		}
 		participants[id] = p
 	}
 	outcomes := mojaloop.NewOutcomes(participants, client, api.TransferAPIs()...)
-	systems = watch.RejectReusedKeys(systems, client, n.Engine.Idempotency.Retention, time.Now, api.TransferAPIs()...)
+	systems = watch.RejectReusedKeys(systems, client, w.Settings.Engine.Idempotency.Retention, time.Now, api.TransferAPIs()...)
 	systems = jobs.WithinTerms(systems, client, api.TransferAPIs()...)
 	systems = watch.AwaitRecovery(systems, restored.NewBarrier(client).Check)
 	systems = reaper.FenceBeforeRelease(systems, client, outcomes.Query, api.TransferAPIs()...)
-	return watch.ProtectLegs(systems, client, tenantIDs(n.Hub.Tenants), api.TransferAPIs()...)
+	return watch.ProtectLegs(systems, client, w.Settings.TenantIDs(), api.TransferAPIs()...)
 }
 
 // carriers queries each rail that may have carried a transfer: the tenant's mobile money provider, then the Mojaloop scheme or, between

@@ -10,25 +10,28 @@ import (
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/internal/phee/reaper"
 	"github.com/payhub/payhub/internal/platform/periodic"
+	"github.com/payhub/payhub/internal/platform/retry"
+	"github.com/payhub/payhub/internal/platform/transient"
 )
 
 // reaperRetryInterval is short, because the built-in flows may not be deployed yet at a start.
 const reaperRetryInterval = time.Second
 
-// superviseReapers starts each tenant's reaper, and starts it again if it is cancelled. Health warns of one that does not scan.
-func superviseReapers(n *node, client *sdk.Client) {
-	var warnings atomic.Pointer[[]string]
-	warnings.Store(new([]string))
-	n.onWarnings(func() []string { return *warnings.Load() })
-	n.startJob(periodic.ReaperSupervision, func(ctx context.Context, _ time.Time) error {
+// SuperviseReapers returns a job that starts each tenant's reaper, and starts it again if it is cancelled. The warnings name those that
+// do not scan.
+func (w *Workers) SuperviseReapers() (job periodic.Func, warnings func() []string) {
+	var latest atomic.Pointer[[]string]
+	latest.Store(new([]string))
+	job = func(ctx context.Context, _ time.Time) error {
 		for {
-			found, err := startReapers(ctx, client, n.TenantIDs())
-			warnings.Store(&found)
-			if err == nil || !sleep(ctx, reaperRetryInterval) {
+			found, err := startReapers(ctx, w.Engine, w.Settings.TenantIDs())
+			latest.Store(&found)
+			if err == nil || !retry.Sleep(ctx, reaperRetryInterval) {
 				return err
 			}
 		}
-	})
+	}
+	return job, func() []string { return *latest.Load() }
 }
 
 func startReapers(ctx context.Context, client *sdk.Client, tenants []string) (warnings []string, failure error) {
@@ -41,7 +44,7 @@ func startReapers(ctx context.Context, client *sdk.Client, tenants []string) (wa
 		switch {
 		case err != nil:
 			failure = err
-			if !temporary(err) { // readiness reports an engine that is down
+			if !transient.Is(err) { // readiness reports an engine that is down
 				warnings = append(warnings, fmt.Sprintf("%s cannot be started: %v", prefix, err))
 			}
 		case running != nil && running.Stuck:

@@ -80,12 +80,12 @@ type Partitions struct {
 }
 
 // WatchPartitions returns the observer of an engine's partitions. The caller must run its LogEnds.
-func (t *Telemetry) WatchPartitions() (*Partitions, error) {
+func (t *Telemetry) WatchPartitions(others OtherFlows) (*Partitions, error) {
 	counts, err := meter.New(t.Metrics)
 	if err != nil {
 		return nil, err
 	}
-	payments, err := newPaymentMetrics(t)
+	payments, err := newPaymentMetrics(t, others)
 	return &Partitions{registry: t.Metrics, meter: counts, payments: payments, collectors: map[*enginenode.Hosted][]prometheus.Collector{}}, err
 }
 

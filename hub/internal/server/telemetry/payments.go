@@ -27,9 +27,18 @@ type paymentMetrics struct {
 	record  trace.Recorder // nil without tracing
 	ends    chan paymentEnd
 	log     *slog.Logger
+	others  OtherFlows
 
 	mu      sync.Mutex
-	running map[int64]*journal.Follower
+	running map[int64]*payment.Payment
+}
+
+// OtherFlows measures the payments whose journals do not begin with their terms, and those that have none.
+type OtherFlows interface {
+	// Follow folds an entry. It returns nil unless this node has seen all earlier entries of a payment's journal.
+	Follow(owner int64, e sdk.JournalEntry) *journal.Follower
+	// StatusAtEnd reports whether a payment ends with its flow, and how. last is the entry before that end, and f the result of Follow.
+	StatusAtEnd(v *record.CreatedOnce, last sdk.JournalEntry, f *journal.Follower) (contract.Status, bool)
 }
 
 // paymentEnd is a payment that ended without being committed.
@@ -42,7 +51,7 @@ type paymentEnd struct {
 // maxTracked bounds the running payments that the metrics follow. Those that end under another leader are never removed otherwise.
 const maxTracked = 100_000
 
-func newPaymentMetrics(t *Telemetry) (*paymentMetrics, error) {
+func newPaymentMetrics(t *Telemetry, others OtherFlows) (*paymentMetrics, error) {
 	m := &paymentMetrics{
 		begun: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "payhub_payments_accepted_total", Help: "Payments that were accepted.",
@@ -52,7 +61,8 @@ func newPaymentMetrics(t *Telemetry) (*paymentMetrics, error) {
 			Help:    "From the acceptance of a payment to its final state.",
 			Buckets: []float64{0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 300, 3600},
 		}, []string{"tenant", "state"}),
-		tenants: &t.live.tenants, running: map[int64]*journal.Follower{}, record: t.Record, log: t.Log, ends: make(chan paymentEnd, 256),
+		tenants: &t.live.tenants, running: map[int64]*payment.Payment{}, record: t.Record, log: t.Log, ends: make(chan paymentEnd, 256),
+		others: others,
 	}
 	for _, tenant := range t.config.Hub.Tenants {
 		m.tenants.Store(tenant.ID, true)
@@ -61,16 +71,15 @@ func newPaymentMetrics(t *Telemetry) (*paymentMetrics, error) {
 	return m, errors.Join(t.Metrics.Register(m.begun), t.Metrics.Register(m.took))
 }
 
-// committed observes a committed batch. A payment begins with the record of its idempotency key. One with legs ends when it first
-// becomes final, and one of a flow without legs ends with that flow.
+// committed observes a committed batch. A payment begins with the record of its idempotency key, and ends when it first becomes final.
 func (m *paymentMetrics) committed(records []record.Record) {
-	var ending *journal.Follower // the END entry of a journal comes right before the end of its idempotency key
-	var endingHasLegs bool
+	var last lastEntry
 	for i := range records {
 		r := &records[i]
-		if entry, ok := journal.EntryOf(r); ok {
-			ending = m.track(r.Key, entry)
-			endingHasLegs = journal.EndsWithLegs(entry)
+		if e, ok := journal.EntryOf(r); ok {
+			if last = (lastEntry{entry: e, own: m.track(r.Key, e)}); last.own == nil {
+				last.other = m.others.Follow(r.Key, e)
+			}
 		}
 		if r.ValueType != record.CreatedOnceValue || r.Type != record.Event {
 			continue
@@ -83,32 +92,60 @@ func (m *paymentMetrics) committed(records []record.Record) {
 			m.begun.WithLabelValues(m.tenant(v.TenantID)).Inc()
 		}
 		if r.Intent == record.CreatedOnceEnded {
-			m.flowEnded(v, ending, endingHasLegs)
-			ending, endingHasLegs = nil, false
+			m.flowEnded(v, last)
+			last = lastEntry{}
 		}
 	}
 }
 
-// flowEnded observes the end of a payment's flow. f is nil if the payment has no journal, or began under another leader.
-func (m *paymentMetrics) flowEnded(v *record.CreatedOnce, f *journal.Follower, hasLegs bool) {
-	if f == nil && hasLegs {
-		return
-	}
-	var status contract.Status
-	if f != nil && (hasLegs || f.Payment().Terms.TransactionID == v.IdempotencyKey) {
-		status = f.Status()
-	} else {
-		status = journal.StatusOfVariables(v.Variables.AppendJSON(nil))
-	}
-	if !hasLegs {
+// lastEntry is the latest journal entry of a batch, with its payment. The END entry comes right before the end of an idempotency key.
+type lastEntry struct {
+	entry sdk.JournalEntry
+	own   *payment.Payment
+	other *journal.Follower
+}
+
+// flowEnded observes the end of a payment's flow.
+func (m *paymentMetrics) flowEnded(v *record.CreatedOnce, last lastEntry) {
+	status, endsHere := m.others.StatusAtEnd(v, last.entry, last.other)
+	if endsHere {
 		m.observe(paymentEnd{strings.Clone(v.IdempotencyKey), strings.Clone(v.TenantID), v.ProcessInstanceKey, status}, v.EndedAt-v.CreatedAt)
 	}
-	if m.record == nil {
+	if m.record == nil || !endsHere && last.own == nil { // The payment began under another leader.
 		return
+	}
+	if !endsHere {
+		status = last.own.Status()
 	}
 	if s, ok := paymentSpan(v, string(status.State)); ok {
 		m.record(s)
 	}
+}
+
+// track applies an entry and returns its payment; nil unless this node has seen all its earlier entries.
+func (m *paymentMetrics) track(owner int64, e sdk.JournalEntry) *payment.Payment {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if len(m.running) >= maxTracked {
+		clear(m.running)
+	}
+	p, entry := m.running[owner], journal.Entry(e)
+	if entry.Opens() {
+		p = &payment.Payment{}
+	} else if p == nil || e.Sequence != p.History.Length+1 {
+		delete(m.running, owner)
+		return nil
+	}
+	wasFinal := p.History.First != ""
+	p.Apply(entry)
+	m.running[owner] = p
+	if p.Flow.Ended && !p.Flow.Settling { // Further entries are rare.
+		delete(m.running, owner)
+	}
+	if !wasFinal && p.History.First != "" {
+		m.observe(paymentEnd{p.Terms.TransactionID, p.Terms.Owner(), owner, p.Status()}, max(0, p.History.ChangedAt-payment.DueAt(p)))
+	}
+	return p
 }
 
 func (m *paymentMetrics) observe(end paymentEnd, millis int64) {
@@ -120,36 +157,6 @@ func (m *paymentMetrics) observe(end paymentEnd, millis int64) {
 	case m.ends <- end:
 	default: // the log is behind; the operations store has every payment
 	}
-}
-
-// track applies an entry and returns its payment; nil unless this node has seen all its earlier entries.
-func (m *paymentMetrics) track(owner int64, entry sdk.JournalEntry) *journal.Follower {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if len(m.running) >= maxTracked {
-		clear(m.running)
-	}
-	f := m.running[owner]
-	if entry.Sequence == 1 {
-		f = &journal.Follower{}
-	} else if f == nil || entry.Sequence != f.Length()+1 {
-		delete(m.running, owner)
-		return nil
-	}
-	wasFinal := f.HasLegs() && f.Payment().History.First != ""
-	f.Apply(entry)
-	if !f.IsPayment() {
-		return nil
-	}
-	m.running[owner] = f
-	if f.Idle() {
-		delete(m.running, owner)
-	}
-	if f.HasLegs() && !wasFinal && f.Payment().History.First != "" {
-		p := f.Payment()
-		m.observe(paymentEnd{p.Terms.TransactionID, p.Terms.Owner(), owner, p.Status()}, max(0, p.History.ChangedAt-payment.DueAt(p)))
-	}
-	return f
 }
 
 // isPayment reports whether an instance moves money. A request to pay or a refund does not; the transfer that follows it does.
