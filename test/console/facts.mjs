@@ -326,7 +326,7 @@ export function facts() {
         greenbank: 'hooks: {payer: {fees: {decision: demo-tariff, refunds: true}}}, importedPayments: true, '
           + 'payerLimits: [{period: day, currency: USD, amount: "1000.00"}]',
       }));
-      await hub.payhub('deploy', file('../../hub/internal/server/demo/tariff.dmn'));
+      await hub.payhub('deploy', file('../../hub/internal/dev/demo/tariff.dmn'));
     });
     after(() => hub.stop());
     previews();

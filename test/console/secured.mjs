@@ -15,7 +15,7 @@ const shop = createServer((_, w) => w.end());
 async function start() {
   await new Promise(listening => shop.listen(0, '127.0.0.1', listening).unref());
   hub = await import('./hub.mjs?' + new URLSearchParams({ greenbank: productsOfGreenbank }));
-  const models = ['gift.bpmn', '../../hub/internal/server/demo/tariff.dmn', '../../examples/customer-standing-order/customer-standing-order.bpmn'];
+  const models = ['gift.bpmn', '../../hub/internal/dev/demo/tariff.dmn', '../../examples/customer-standing-order/customer-standing-order.bpmn'];
   await hub.payhub('deploy', ...models.map(name => new URL(name, import.meta.url).pathname));
   await hub.call('POST', '/v1/webhooks', { url: `http://127.0.0.1:${shop.address().port}/shop`, types: ['payment.committed'] }, asClient());
   const order = { from: { type: 'MSISDN', id: '27710101999' }, to: { type: 'ACCOUNT_ID', id: 'green-shop', institution: 'greenbank' }, amount: '12.34', currency: 'USD' };

@@ -16,7 +16,7 @@ import (
 	enginenode "github.com/payhub/payhub/engine/node"
 	"github.com/payhub/payhub/exporter/audit"
 	"github.com/payhub/payhub/hub/internal/config"
-	"github.com/payhub/payhub/hub/internal/server/auditkey"
+	"github.com/payhub/payhub/hub/internal/durability/auditkey"
 	"github.com/payhub/payhub/internal/platform/mask"
 )
 

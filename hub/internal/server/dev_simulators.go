@@ -7,7 +7,7 @@ import (
 
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
-	"github.com/payhub/payhub/hub/internal/server/simulator"
+	"github.com/payhub/payhub/hub/internal/dev/simulator"
 	"github.com/payhub/payhub/internal/platform/failure"
 	"github.com/payhub/payhub/internal/sim/amssim"
 	"github.com/payhub/payhub/internal/sim/simhub"

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"github.com/payhub/payhub/hub/internal/server/doctor"
+	"github.com/payhub/payhub/hub/internal/operators/doctor"
 )
 
 func TestACheckThatHangsLeavesTheOthersTheirTime(t *testing.T) {

@@ -4,8 +4,8 @@ import (
 	"context"
 
 	"github.com/payhub/payhub/hub/internal/config"
-	"github.com/payhub/payhub/hub/internal/server/doctor"
-	"github.com/payhub/payhub/hub/internal/server/eventtopics"
+	"github.com/payhub/payhub/hub/internal/durability/eventtopics"
+	"github.com/payhub/payhub/hub/internal/operators/doctor"
 )
 
 // kafkaTopics checks the topics of each exporter to Kafka. The check of the exporters reports an invalid entry.

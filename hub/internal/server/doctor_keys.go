@@ -7,7 +7,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/payhub/payhub/hub/internal/server/doctor"
+	"github.com/payhub/payhub/hub/internal/operators/doctor"
 )
 
 // sharedKeys has the public halves of the keys that all nodes must share, by their settings.

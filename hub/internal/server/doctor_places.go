@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"github.com/payhub/payhub/hub/internal/execution/gate"
-	"github.com/payhub/payhub/hub/internal/server/doctor"
+	"github.com/payhub/payhub/hub/internal/operators/doctor"
 )
 
 // troubledPlaces reports the account systems and rails that are down, paused or low on float.

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/payhub/payhub/connectors/rail"
-	"github.com/payhub/payhub/hub/internal/server/doctor"
+	"github.com/payhub/payhub/hub/internal/operators/doctor"
 )
 
 // missingRails reports the rails that have open payments and are no longer configured.

@@ -4,7 +4,7 @@ import (
 	"cmp"
 
 	"github.com/payhub/payhub/hub/internal/operators/backoffice"
-	"github.com/payhub/payhub/hub/internal/server/doctor"
+	"github.com/payhub/payhub/hub/internal/operators/doctor"
 )
 
 // restoreStatus lets payhub cluster restore continue where an earlier run has stopped.

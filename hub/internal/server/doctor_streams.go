@@ -9,8 +9,8 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/payhub/payhub/hub/internal/server/doctor"
-	"github.com/payhub/payhub/hub/internal/server/streamcopy"
+	"github.com/payhub/payhub/hub/internal/durability/streamcopy"
+	"github.com/payhub/payhub/hub/internal/operators/doctor"
 )
 
 const (

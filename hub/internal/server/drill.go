@@ -11,7 +11,7 @@ import (
 
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/operators/backoffice"
-	"github.com/payhub/payhub/hub/internal/server/doctor"
+	"github.com/payhub/payhub/hub/internal/operators/doctor"
 	"github.com/payhub/payhub/internal/platform/atomicfile"
 	"github.com/payhub/payhub/internal/platform/failure"
 	"github.com/payhub/payhub/internal/platform/httpguard"

@@ -9,7 +9,7 @@ import (
 	enginenode "github.com/payhub/payhub/engine/node"
 	v1 "github.com/payhub/payhub/hub/internal/clients/v1"
 	"github.com/payhub/payhub/hub/internal/config"
-	"github.com/payhub/payhub/hub/internal/server/eventtopics"
+	"github.com/payhub/payhub/hub/internal/durability/eventtopics"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/public"

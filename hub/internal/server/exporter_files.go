@@ -7,7 +7,7 @@ import (
 
 	"github.com/payhub/payhub/exporter/file"
 	"github.com/payhub/payhub/hub/internal/config"
-	"github.com/payhub/payhub/hub/internal/server/streamcopy"
+	"github.com/payhub/payhub/hub/internal/durability/streamcopy"
 	"github.com/payhub/payhub/internal/platform/httpguard"
 )
 

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/exporter/audit"
-	"github.com/payhub/payhub/hub/internal/server/doctor"
+	"github.com/payhub/payhub/hub/internal/operators/doctor"
 )
 
 // lossReporter is a sink that notices when its destination has lost records.

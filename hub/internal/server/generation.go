@@ -12,9 +12,9 @@ import (
 	"github.com/payhub/payhub/connectors/sdk/secret"
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
+	"github.com/payhub/payhub/hub/internal/connect/sharedtoken"
 	"github.com/payhub/payhub/hub/internal/records/deployed"
 	"github.com/payhub/payhub/hub/internal/records/settings"
-	"github.com/payhub/payhub/hub/internal/server/sharedtoken"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/platform/retry"
 )

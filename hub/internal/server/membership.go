@@ -12,9 +12,9 @@ import (
 	"github.com/payhub/payhub/engine/gateway/actuator"
 	enginenode "github.com/payhub/payhub/engine/node"
 	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/hub/internal/durability/auditkey"
+	"github.com/payhub/payhub/hub/internal/durability/logarchive"
 	"github.com/payhub/payhub/hub/internal/operators/backoffice"
-	"github.com/payhub/payhub/hub/internal/server/auditkey"
-	"github.com/payhub/payhub/hub/internal/server/logarchive"
 )
 
 // clusterRoles are the names of roles, as the API writes them.

@@ -16,8 +16,8 @@ import (
 	"github.com/payhub/payhub/adapters/mojaloop"
 	"github.com/payhub/payhub/adapters/mojaloop/jws"
 	"github.com/payhub/payhub/hub/internal/config"
-	"github.com/payhub/payhub/hub/internal/server/doctor"
-	"github.com/payhub/payhub/hub/internal/server/mcm"
+	"github.com/payhub/payhub/hub/internal/connect/mcm"
+	"github.com/payhub/payhub/hub/internal/operators/doctor"
 	"github.com/payhub/payhub/internal/platform/deadpeer"
 )
 

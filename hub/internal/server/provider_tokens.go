@@ -3,7 +3,7 @@ package server
 import (
 	"github.com/payhub/payhub/connectors/mpesa"
 	enginenode "github.com/payhub/payhub/engine/node"
-	"github.com/payhub/payhub/hub/internal/server/sharedtoken"
+	"github.com/payhub/payhub/hub/internal/connect/sharedtoken"
 )
 
 // shareTokens has the members of a cluster use one token for each app.

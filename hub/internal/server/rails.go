@@ -12,9 +12,9 @@ import (
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/connect"
+	"github.com/payhub/payhub/hub/internal/dev/devrail"
 	"github.com/payhub/payhub/hub/internal/execution/executor"
 	"github.com/payhub/payhub/hub/internal/execution/places"
-	"github.com/payhub/payhub/hub/internal/server/devrail"
 	"github.com/payhub/payhub/internal/payment"
 )
 

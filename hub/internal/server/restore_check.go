@@ -10,9 +10,9 @@ import (
 	"time"
 
 	enginenode "github.com/payhub/payhub/engine/node"
-	"github.com/payhub/payhub/hub/internal/server/auditkey"
-	"github.com/payhub/payhub/hub/internal/server/doctor"
-	"github.com/payhub/payhub/hub/internal/server/logarchive"
+	"github.com/payhub/payhub/hub/internal/durability/auditkey"
+	"github.com/payhub/payhub/hub/internal/durability/logarchive"
+	"github.com/payhub/payhub/hub/internal/operators/doctor"
 	"github.com/payhub/payhub/internal/platform/periodic"
 )
 

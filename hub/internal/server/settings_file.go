@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/hub/internal/config"
-	"github.com/payhub/payhub/hub/internal/server/doctor"
+	"github.com/payhub/payhub/hub/internal/operators/doctor"
 )
 
 // configPoll is how often the configuration file is read. Polling also works for a Kubernetes ConfigMap, which is replaced by a link.

@@ -9,8 +9,8 @@ import (
 
 	"github.com/payhub/payhub/hub/internal/execution/places"
 	"github.com/payhub/payhub/hub/internal/execution/submission"
+	"github.com/payhub/payhub/hub/internal/operators/doctor"
 	"github.com/payhub/payhub/hub/internal/orders/batch"
-	"github.com/payhub/payhub/hub/internal/server/doctor"
 	"github.com/payhub/payhub/internal/payment"
 )
 

@@ -21,9 +21,9 @@ import (
 	"github.com/payhub/payhub/exporter/kafka"
 	"github.com/payhub/payhub/hub/internal/cli/kit"
 	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/durability/eventtopics"
 	"github.com/payhub/payhub/hub/internal/orders/inbox"
 	"github.com/payhub/payhub/hub/internal/server"
-	"github.com/payhub/payhub/hub/internal/server/eventtopics"
 )
 
 // AuditCommand builds `payhub audit`.

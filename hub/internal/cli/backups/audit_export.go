@@ -24,9 +24,9 @@ import (
 	"github.com/payhub/payhub/exporter/kafka"
 	"github.com/payhub/payhub/hub/internal/cli/kit"
 	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/durability/logarchive"
+	"github.com/payhub/payhub/hub/internal/durability/reexport"
 	"github.com/payhub/payhub/hub/internal/server"
-	"github.com/payhub/payhub/hub/internal/server/logarchive"
-	"github.com/payhub/payhub/hub/internal/server/reexport"
 )
 
 // exportSuffix gives an export a chain of its own, which cannot be passed off as the exporter's.

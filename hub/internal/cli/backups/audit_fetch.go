@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/hub/internal/cli/kit"
-	"github.com/payhub/payhub/hub/internal/server/streamcopy"
+	"github.com/payhub/payhub/hub/internal/durability/streamcopy"
 )
 
 // fetchFolders returns a folder below --fetch for each node, and none without that flag.

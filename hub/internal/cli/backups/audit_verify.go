@@ -18,8 +18,8 @@ import (
 	"github.com/payhub/payhub/exporter/audit/verify"
 	"github.com/payhub/payhub/hub/internal/cli/kit"
 	"github.com/payhub/payhub/hub/internal/cli/nodes"
-	"github.com/payhub/payhub/hub/internal/server/eventtopics"
-	"github.com/payhub/payhub/hub/internal/server/logarchive"
+	"github.com/payhub/payhub/hub/internal/durability/eventtopics"
+	"github.com/payhub/payhub/hub/internal/durability/logarchive"
 	"github.com/payhub/payhub/internal/ops/opsstore"
 )
 

@@ -12,7 +12,7 @@ import (
 	"github.com/payhub/payhub/engine/cluster/placement"
 	"github.com/payhub/payhub/engine/dataformat"
 	"github.com/payhub/payhub/hub/internal/cli/kit"
-	"github.com/payhub/payhub/hub/internal/server/logarchive"
+	"github.com/payhub/payhub/hub/internal/durability/logarchive"
 )
 
 // printMembers prints the value for --members of backup restore. A restore also uses it to check the keys and stores first.

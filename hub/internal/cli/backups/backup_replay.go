@@ -15,7 +15,7 @@ import (
 	"github.com/payhub/payhub/engine/export"
 	"github.com/payhub/payhub/hub/internal/cli/kit"
 	"github.com/payhub/payhub/hub/internal/config"
-	"github.com/payhub/payhub/hub/internal/server/logarchive"
+	"github.com/payhub/payhub/hub/internal/durability/logarchive"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/platform/retry"
 )

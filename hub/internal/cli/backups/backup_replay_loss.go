@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/payhub/payhub/hub/internal/server/logarchive"
+	"github.com/payhub/payhub/hub/internal/durability/logarchive"
 	"github.com/payhub/payhub/internal/ops"
 )
 

@@ -16,7 +16,7 @@ import (
 	"github.com/payhub/payhub/engine/backup"
 	enginenode "github.com/payhub/payhub/engine/node"
 	"github.com/payhub/payhub/hub/internal/cli/kit"
-	"github.com/payhub/payhub/hub/internal/server/auditkey"
+	"github.com/payhub/payhub/hub/internal/durability/auditkey"
 )
 
 // restoring is what backup restore is asked for.

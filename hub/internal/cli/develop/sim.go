@@ -4,7 +4,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/payhub/payhub/hub/internal/cli/kit"
-	"github.com/payhub/payhub/hub/internal/server/simulator"
+	"github.com/payhub/payhub/hub/internal/dev/simulator"
 )
 
 // SimCommand builds `payhub sim`, the simulators of account systems and rails.

@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/payhub/payhub/hub/internal/cli/kit"
-	"github.com/payhub/payhub/hub/internal/server/simulator"
+	"github.com/payhub/payhub/hub/internal/dev/simulator"
 	"github.com/payhub/payhub/internal/sim"
 )
 

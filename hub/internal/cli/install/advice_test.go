@@ -10,7 +10,7 @@ import (
 	"github.com/goccy/go-yaml"
 
 	"github.com/payhub/payhub/hub/internal/config"
-	"github.com/payhub/payhub/hub/internal/server/doctor"
+	"github.com/payhub/payhub/hub/internal/operators/doctor"
 )
 
 // unadvised are the settings of payhub init that are a matter of taste, or whose defaults do the same.

@@ -15,7 +15,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/payhub/payhub/hub/internal/cli/kit"
-	"github.com/payhub/payhub/hub/internal/server/mcm"
+	"github.com/payhub/payhub/hub/internal/connect/mcm"
 )
 
 // MojaloopCommand builds `payhub mojaloop`.

@@ -7,8 +7,8 @@ import (
 
 	"github.com/payhub/payhub/hub/internal/cli/kit"
 	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/dev/demo"
 	"github.com/payhub/payhub/hub/internal/server"
-	"github.com/payhub/payhub/hub/internal/server/demo"
 )
 
 // ServerCommand builds `payhub server`.

@@ -3,7 +3,7 @@ package telemetry
 import (
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/payhub/payhub/hub/internal/server/logarchive"
+	"github.com/payhub/payhub/hub/internal/durability/logarchive"
 )
 
 // WatchRestore registers the metrics that show whether the hub can be restored.

@@ -18,7 +18,7 @@ import (
 
 	"github.com/payhub/payhub/engine/backup"
 	"github.com/payhub/payhub/engine/export"
-	"github.com/payhub/payhub/hub/internal/server/logarchive"
+	"github.com/payhub/payhub/hub/internal/durability/logarchive"
 	"github.com/payhub/payhub/internal/platform/retry"
 )
 

@@ -12,7 +12,7 @@ import (
 	"github.com/payhub/payhub/engine/backup"
 	"github.com/payhub/payhub/engine/export"
 	"github.com/payhub/payhub/engine/record"
-	"github.com/payhub/payhub/hub/internal/server/logarchive"
+	"github.com/payhub/payhub/hub/internal/durability/logarchive"
 )
 
 var owner = record.Key(1, 1)
