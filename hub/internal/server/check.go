@@ -120,8 +120,10 @@ func checkNode(ctx context.Context, h *Host, note func(key string, err error), w
 
 func checkTenants(h *Host, note func(key string, err error)) {
 	n := h.node
-	h.phee.CheckProviders(func(err error) { note("", err) })
-	var err error
+	_, err := h.phee.Wallets()
+	note("", err)
+	_, err = h.phee.Businesses()
+	note("", err)
 	for _, t := range n.Hub.Tenants {
 		key := "hub.tenants: " + t.ID + ": "
 		if n.HasRole("connectors") {

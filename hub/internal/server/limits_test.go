@@ -44,8 +44,8 @@ func TestSystemsOfTenantsHaveTheirLimits(t *testing.T) {
 	}
 	h := testHost(t, loaded)
 	accounts, err1 := h.accountSystems()
-	providers, err2 := h.wallets()
-	businesses, err3 := h.businesses()
+	providers, err2 := h.phee.Wallets()
+	businesses, err3 := h.phee.Businesses()
 	if err := errors.Join(err1, err2, err3); err != nil {
 		t.Fatal(err)
 	}

@@ -21,7 +21,7 @@ const gsmaCallbacks = "/gsma/callbacks"
 // GSMA serves the retired flow and its copies, which pay through a GSMA provider. A callback about any other payment goes to
 // Payment Hub EE's flows.
 func (w *Workers) GSMA(inbox shape.Inbox) (Connector, error) {
-	wallets, err := w.wallets()
+	wallets, err := w.Wallets()
 	if err != nil || !w.Settings.HasRole("connectors") {
 		return Connector{}, err
 	}

@@ -18,7 +18,7 @@ func (w *Workers) MPESA(inbox shape.Inbox) (Connector, error) {
 	if !w.Settings.HasRole("connectors") {
 		return Connector{}, nil
 	}
-	businesses, err := w.businesses()
+	businesses, err := w.Businesses()
 	if err != nil {
 		return Connector{}, err
 	}

@@ -33,10 +33,10 @@ func (w *Workers) Published(
 		return nil, nil, err
 	}
 	parts.Systems = systems
-	if parts.Providers, err = w.wallets(); err != nil {
+	if parts.Providers, err = w.Wallets(); err != nil {
 		return nil, nil, err
 	}
-	if parts.MPESA, err = w.businesses(); err != nil {
+	if parts.MPESA, err = w.Businesses(); err != nil {
 		return nil, nil, err
 	}
 	switch {

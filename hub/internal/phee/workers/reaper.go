@@ -33,7 +33,7 @@ func (w *Workers) ReaperHandlers(ctx context.Context, changed Changed) ([]sdk.Ha
 	if err != nil {
 		return nil, err
 	}
-	wallets, err := w.wallets()
+	wallets, err := w.Wallets()
 	if err != nil {
 		return nil, err
 	}

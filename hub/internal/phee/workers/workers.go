@@ -36,14 +36,14 @@ type Options struct {
 type Workers struct {
 	Options
 	// Several connectors share the clients of the providers. They are opened on first use.
-	wallets    func() (pheegsma.Providers, error)
-	businesses func() (pheempesa.Providers, error)
+	Wallets    func() (pheegsma.Providers, error)
+	Businesses func() (pheempesa.Providers, error)
 }
 
 // New opens nothing yet.
 func New(o Options) *Workers {
 	w := &Workers{Options: o}
-	w.wallets, w.businesses = sync.OnceValues(w.openWallets), sync.OnceValues(w.openBusinesses)
+	w.Wallets, w.Businesses = sync.OnceValues(w.openWallets), sync.OnceValues(w.openBusinesses)
 	return w
 }
 
@@ -52,14 +52,6 @@ type Connector struct {
 	Handlers  []sdk.Handler
 	Callbacks http.Handler
 	Path      string
-}
-
-// CheckProviders reports each of the tenants' keys gsma and mpesa that cannot be used.
-func (w *Workers) CheckProviders(report func(error)) {
-	_, err := w.wallets()
-	report(err)
-	_, err = w.businesses()
-	report(err)
 }
 
 func (w *Workers) tenants() []config.Tenant { return w.Settings.Hub.Tenants }
