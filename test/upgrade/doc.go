@@ -11,6 +11,7 @@
 // testdata/mishaps6.tar.gz has the corrections, debts and mistakes that a52903fe has stored. The flag -mishaps-by records it.
 // Its cancelled recovery has an exit only ten minutes after the recording.
 // testdata/without-legs8.tar.gz has the hubs that d9c5d79a ran on flows without legs. The flag -without-legs-by records it.
+// testdata/imported9.tar.gz has the payments that bdbd59ee has imported from Payment Hub EE. The flag -imported-by records it.
 //
 // # What holds each promise of compatibility
 //

@@ -130,8 +130,12 @@ func (h *hub) finishPhee(id string) {
 
 // applyTenants runs payhub config apply with further settings of greenbank, which begin with a comma.
 func (h *hub) applyTenants(greenbank string) {
+	h.applySettings("hub: {tenants: [{id: greenbank, partialRefunds: true" + greenbank + "}, bluebank]}")
+}
+
+func (h *hub) applySettings(document string) {
 	file := filepath.Join(h.t.TempDir(), "payhub.yaml")
-	must(h.t, os.WriteFile(file, []byte("hub: {tenants: [{id: greenbank, partialRefunds: true"+greenbank+"}, bluebank]}"), 0o600))
+	must(h.t, os.WriteFile(file, []byte(document), 0o600))
 	h.run("config", "apply", file, "--reason", "test", "--by", "ann", "--watch")
 }
 
