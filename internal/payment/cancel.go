@@ -13,11 +13,11 @@ func FailedAtRail(p *Payment) bool {
 	return slices.ContainsFunc(p.Operations, func(o *Operation) bool { return o.failed() && p.PlaceOf(o).OnRail() })
 }
 
-// MayCancel reports whether nothing was sent that could pay the payee or collect from a rail. A hold does not count, because it can
-// be released. After a restore that is not known, so a cancellation stops what is unsent, and [AwaitsProof] of the rest.
-func MayCancel(p *Payment) bool {
+// isCancellable reports whether nothing was sent that could pay the payee or collect from a rail. A hold does not count, because it
+// can be released. After a restore that is not known, so a cancellation stops what is unsent, and [AwaitsProof] of the rest.
+func isCancellable(p *Payment) bool {
 	switch {
-	case p.Inferred != nil, p.Unreadable != "", !p.Terms.Ruleset().Cancels:
+	case p.Unreadable != "", !p.Terms.Ruleset().Cancels:
 		return false
 	case p.Failure != nil, p.Flow.Ended, p.MustComplete():
 		return false

@@ -155,10 +155,11 @@ func wentBack(p *Payment) bool {
 // PlanCorrection sets the parts of a draw on the one leg r.Leg: a correction of a credit, or the recovery of a receivable. others are
 // the payment's draws that may have moved money, or may still move it.
 func PlanCorrection(p *Payment, r Refund, others []Refund) (Refund, *Rejection) {
+	if rejection := p.CheckAdjustable(); rejection != nil {
+		return r, rejection
+	}
 	l := findLeg(p.Legs, r.Leg)
 	switch state := p.Status().State; {
-	case p.Inferred != nil:
-		return r, refundRejection(contract.CodeNotReversible, "the payment has run a flow without legs")
 	case state != contract.Committed:
 		return r, refundRejection(contract.CodeNotReversible, "the payment is %s, and only a COMMITTED one can be corrected", state)
 	case l == nil:

@@ -12,7 +12,7 @@ func IsOverturned(p *Payment) bool {
 	if p.Flow.Ended || p.finalState() == "" {
 		return false
 	}
-	return slices.ContainsFunc(p.Operations, (*Operation).isContradicted)
+	return slices.ContainsFunc(p.Admitted(), (*Operation).isContradicted)
 }
 
 func (o *Operation) isContradicted() bool {

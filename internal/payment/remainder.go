@@ -30,13 +30,9 @@ type Remainder struct {
 	RefundReported bool `json:"refundReported,omitempty"`
 }
 
-// IsVoid reports whether a payment has moved no money and will move none. A rejection that its place has not confirmed, such as an
-// operator's, may still turn into a success. A flow without legs proves nothing.
-func IsVoid(p *Payment) bool {
-	if p.awaitsCreditBack() {
-		return false
-	}
-	return p.Status().State == contract.Aborted && p.Inferred == nil && (p.Closed() || onlyVerifiesHolds(p))
+// isProvenVoid reports whether the operations prove that a payment has moved no money and will move none.
+func isProvenVoid(p *Payment) bool {
+	return !p.awaitsCreditBack() && p.Status().State == contract.Aborted && (p.Closed() || onlyVerifiesHolds(p))
 }
 
 // onlyVerifiesHolds reports whether a payment has failed at its holds, whose rejections are queried once more. One that still succeeds is

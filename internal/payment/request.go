@@ -10,11 +10,3 @@ const (
 	RequestDecided
 	RequestFinal
 )
-
-// StageOf returns the stage of a request, and 0 for a payment that moves money itself.
-func StageOf(p *Payment) RequestStage {
-	if p.Inferred == nil {
-		return 0
-	}
-	return p.Inferred.Request
-}

@@ -224,7 +224,7 @@ func provesLateSuccess(o *Operation) bool {
 
 // Returnable returns the operation that has moved the payment's money on a rail; nil if there is none.
 func Returnable(p *Payment) *Operation {
-	if p.Terms.ReturnOf != "" || p.Inferred != nil {
+	if p.Terms.ReturnOf != "" || p.CheckAdjustable() != nil {
 		return nil
 	}
 	return p.unreturned(p.last(func(o *Operation) bool { return o.done() && (o.Kind == Payout || o.Kind == Collect) }))

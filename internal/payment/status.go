@@ -17,11 +17,8 @@ const (
 	CodeRejectedByFlow contract.Code = "REJECTED_BY_FLOW"
 )
 
-// Status derives the status from the journal.
-func (p *Payment) Status() contract.Status {
-	if p.Inferred != nil {
-		return p.Inferred.Status
-	}
+// derivedStatus computes the status from the legs and operations.
+func (p *Payment) derivedStatus() contract.Status {
 	switch p.finalState() {
 	case contract.Committed:
 		return p.committed()

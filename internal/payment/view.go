@@ -8,21 +8,6 @@ import (
 	"github.com/payhub/payhub/flows/contract/money"
 )
 
-// Inferred is what a flow without legs says about its payment, where that does not follow from legs and operations.
-type Inferred struct {
-	Status     contract.Status `json:"status"`
-	Fees       []Fee           `json:"fees,omitempty"`
-	References []Reference     `json:"references,omitempty"`
-	// Incoming is true if only the payee's side is at this hub.
-	Incoming bool `json:"incoming,omitempty"`
-	// Providers are the names that providers have for the payment, by kind.
-	Providers map[string]string `json:"providers,omitempty"`
-	// Request is set for a request to pay or a refund that has no transfer.
-	Request RequestStage `json:"request,omitempty"`
-	// Prompt is set while the payer of a request to pay is to enter a one-time password at the payee's device.
-	Prompt *contract.PasswordQuestion `json:"-"`
-}
-
 // Line is a leg as callers, operators and the audit stream see it.
 type Line struct {
 	ID     string          `json:"id"`
@@ -99,11 +84,7 @@ type Fee struct {
 	ID string `json:"-"`
 }
 
-// Fees lists the fee that the payee's place has quoted, the charge that the payer's account system took, and the fee legs.
-func (p *Payment) Fees() []Fee {
-	if p.Inferred != nil {
-		return p.Inferred.Fees
-	}
+func (p *Payment) derivedFees() []Fee {
 	var fees []Fee
 	if len(p.Legs) == 0 {
 		return nil
@@ -136,11 +117,7 @@ func (l Leg) QuoteReference(transactionID string) string {
 	return fmt.Sprintf("%s:%s:quote:%d", transactionID, l.ID, l.Amount.Minor)
 }
 
-// References lists the payee's quote and the operations that are done, each under the name that its place has for it.
-func (p *Payment) References() []Reference {
-	if p.Inferred != nil {
-		return p.Inferred.References
-	}
+func (p *Payment) derivedReferences() []Reference {
 	var references []Reference
 	if payee := p.Leg(PayeeLeg); payee != nil && !payee.OnRail() && payee.Quoted.Currency != "" {
 		references = append(references, Reference{contract.OpQuote, payee.QuoteReference(p.Terms.TransactionID)})
@@ -153,11 +130,7 @@ func (p *Payment) References() []Reference {
 	return references
 }
 
-// ProviderReferences are the names that rails have for the payment, by the rail's id.
-func (p *Payment) ProviderReferences() map[string]string {
-	if p.Inferred != nil {
-		return p.Inferred.Providers
-	}
+func (p *Payment) derivedProviderReferences() map[string]string {
 	for _, line := range p.Statement() {
 		if line.OnRail() && line.ProviderReference != "" {
 			return map[string]string{line.Rail: line.ProviderReference}
@@ -220,7 +193,7 @@ func (p *Payment) Event(instance int64) Event {
 	t, s := p.Terms, p.Status()
 	return Event{
 		TransactionID: t.TransactionID, Sequence: p.History.Length, InstanceKey: instance, CorrelationID: t.CorrelationID,
-		Tenant: t.Owner(), PayeeTenant: t.PayeeTenant, Incoming: t.Tenant == "" && t.PayerRail != "" || p.Inferred != nil && p.Inferred.Incoming,
+		Tenant: t.Owner(), PayeeTenant: t.PayeeTenant, Incoming: p.isIncoming(),
 		Payer: t.Payer, Payee: t.Payee, Amount: t.Amount, Fees: p.Fees(), RefundOf: t.RefundOf,
 		State: s.State, Code: s.Code, Reason: s.Reason, References: p.References(), Legs: p.Statement(),
 		Origin: originOf(p),

@@ -18,7 +18,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/internal/payment"
-	"github.com/payhub/payhub/internal/payment/entry"
+	"github.com/payhub/payhub/internal/payment/journal"
 )
 
 // apiReceipts is the namespace of the references of money that has come in.
@@ -195,8 +195,8 @@ func read(ctx context.Context, engine Engine, instances []int64) (payments []*pa
 		if err != nil && !errors.Is(err, sdk.ErrNotFound) {
 			return nil, err
 		}
-		if p := entry.WithLegs(view); p != nil {
-			payments = append(payments, p)
+		if len(view.Journal) > 0 {
+			payments = append(payments, journal.Read(view))
 		}
 	}
 	return payments, nil

@@ -2,6 +2,8 @@
 package entry
 
 import (
+	"context"
+	"errors"
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
@@ -15,6 +17,9 @@ const (
 	APIRefund     = "refund"
 	APICollection = "collection"
 )
+
+// Message, followed by its name and state, is the entry that records a scheme's or provider's message about the money. It decides nothing.
+const Message = "message "
 
 // Convert converts an entry for package payment.
 func Convert(e sdk.JournalEntry) payment.Entry {
@@ -31,6 +36,26 @@ func WithLegs(view sdk.InstanceView) *payment.Payment {
 		p.Apply(Convert(e))
 	}
 	return p
+}
+
+// Engine finds instances by their idempotency keys; *sdk.Client is one.
+type Engine interface {
+	Lookup(ctx context.Context, key sdk.OnceKey) (sdk.InstanceView, error)
+}
+
+// ReadPayment returns the subject's payment. That is nil if there is none, or if the engine has forgotten it.
+func (s Subject) ReadPayment(ctx context.Context, engine Engine) (*payment.Payment, sdk.InstanceView, error) {
+	if s.Payment == nil {
+		return nil, sdk.InstanceView{}, nil
+	}
+	view, err := engine.Lookup(ctx, KeyOfParent(s.Payment))
+	if err != nil && !errors.Is(err, sdk.ErrNotFound) {
+		return nil, view, err
+	}
+	if p := WithLegs(view); p != nil && p.History.AcceptedAt == s.AcceptedAt {
+		return p, view, nil
+	}
+	return nil, view, nil
 }
 
 // IsRecord reports whether a record is a journal entry.

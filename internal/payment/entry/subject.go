@@ -2,10 +2,8 @@ package entry
 
 import (
 	"cmp"
-	"context"
 	"crypto/sha256"
 	"encoding/json"
-	"errors"
 	"fmt"
 
 	"github.com/payhub/payhub/connectors/sdk"
@@ -20,11 +18,6 @@ const entrySubject = "subject"
 
 // apiCommitted is the namespace of the idempotency keys of committed hooks.
 const apiCommitted = "hook.committed"
-
-// Engine finds instances by their idempotency keys; *sdk.Client is one.
-type Engine interface {
-	Lookup(ctx context.Context, key sdk.OnceKey) (sdk.InstanceView, error)
-}
 
 // Subject names what a separate instance runs for. Only the hub can open a journal, so it is the proof of a job's tenant and side.
 type Subject struct {
@@ -92,21 +85,6 @@ func SubjectIn(entries []sdk.JournalEntry) (s Subject, found bool) {
 func SubjectOfJob(job sdk.JobInfo, root sdk.InstanceView) (Subject, bool) {
 	s, found := SubjectIn(root.Journal)
 	return s, found && root.Key == job.ProcessInstanceKey && s.Process == job.ProcessID
-}
-
-// ReadPayment returns the subject's payment. That is nil if there is none, or if the engine has forgotten it.
-func (s Subject) ReadPayment(ctx context.Context, engine Engine) (*payment.Payment, sdk.InstanceView, error) {
-	if s.Payment == nil {
-		return nil, sdk.InstanceView{}, nil
-	}
-	view, err := engine.Lookup(ctx, KeyOfParent(s.Payment))
-	if err != nil && !errors.Is(err, sdk.ErrNotFound) {
-		return nil, view, err
-	}
-	if p := WithLegs(view); p != nil && p.History.AcceptedAt == s.AcceptedAt {
-		return p, view, nil
-	}
-	return nil, view, nil
 }
 
 // KeyOf returns the idempotency key that the terms of a payment with legs have recorded.

@@ -146,7 +146,7 @@ func (r *Request) set(variables []byte) {
 	}
 }
 
-// Payment returns the request as a payment without legs. It returns nil once a transfer has started, whose journal continues it.
+// Payment returns the request as a payment. It returns nil once a transfer has started, whose journal continues it.
 func (r *Request) Payment() *payment.Payment {
 	results, _ := json.Marshal(r.Results) // they were read from JSON
 	status := contract.Status{State: contract.Received}
@@ -179,5 +179,5 @@ func (r *Request) WithStatus(status contract.Status) *payment.Payment {
 	case r.Terms.Kind == payment.KindRequest && r.Results[contract.VarPayerLookup].Outcome == contract.Done:
 		stage = payment.RequestAwaitsPayer
 	}
-	return &payment.Payment{Terms: r.Terms, History: r.History, Inferred: &payment.Inferred{Status: status, Request: stage}}
+	return payment.NewRequest(r.Terms, r.History, status, stage)
 }

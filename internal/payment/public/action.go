@@ -48,8 +48,7 @@ func nextAction(p *payment.Payment) *NextAction {
 	if payment.AwaitsConfirmation(p) {
 		return &NextAction{Type: ActionConfirm, Quote: QuoteOf(p), ExpiresAt: timeOf(payment.ConfirmBy(p))}
 	}
-	if p.Inferred != nil && p.Inferred.Prompt != nil {
-		prompt := p.Inferred.Prompt
+	if prompt := payment.PromptOf(p); prompt != nil {
 		return &NextAction{Type: ActionOTP, RetriesLeft: prompt.RetriesLeft, Quote: &Quote{Total: prompt.Amount, PayeeAmount: p.Terms.Amount}}
 	}
 	if a := payment.NextAction(p); a.Type != "" {

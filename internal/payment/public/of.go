@@ -13,7 +13,7 @@ import (
 func Of(p *payment.Payment, v Viewer) Payment {
 	t, status, sight := p.Terms, p.Status(), v.SightOf(p)
 	shown := Payment{
-		ID: ID(t), Kind: kindOf(p), State: status.State, Version: versionOf(p), Order: orderOf(p),
+		ID: ID(t), Kind: payment.KindOf(p), State: status.State, Version: versionOf(p), Order: orderOf(p),
 		Failure: sight.Failure(status), Fees: []Fee{}, Legs: []Leg{}, CreatedAt: timeOf(p.History.CreatedAt()),
 		Links: Links{Original: cmp.Or(t.Original, t.ReturnOf, t.RefundOf), Providers: p.ProviderReferences()},
 	}
@@ -105,23 +105,6 @@ func versionOf(p *payment.Payment) int32 {
 	return version
 }
 
-func kindOf(p *payment.Payment) payment.InstructionKind {
-	kind := p.Terms.KindOrDefault()
-	if p.Inferred == nil || kind != payment.KindTransfer {
-		return kind
-	}
-	// The terms of a flow without legs name no rail.
-	switch {
-	case p.Inferred.Incoming:
-		return payment.KindIncoming
-	case legOf(p, payment.PayerLeg).OnRail():
-		return payment.KindCollection
-	case legOf(p, payment.PayeeLeg).OnRail():
-		return payment.KindPayout
-	}
-	return kind
-}
-
 func orderOf(p *payment.Payment) Order {
 	t, in := p.Terms, payment.Describe(p)
 	return Order{
@@ -142,7 +125,7 @@ func partyOf(d contract.PartyDetails, l payment.Leg) Party {
 	return party
 }
 
-// legOf returns the payer's or the payee's leg. For a payment without legs, it has what the terms say.
+// legOf returns the payer's or the payee's leg. A request has none yet, so it gets what its terms say.
 func legOf(p *payment.Payment, id string) payment.Leg {
 	if l := p.Leg(id); l != nil {
 		return *l

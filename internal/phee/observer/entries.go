@@ -18,8 +18,6 @@ const (
 	EntryDecision = "decision "
 	// EntryStalled comes with the incident of a payment that makes no progress.
 	EntryStalled = "stalled"
-	// EntryMessage, followed by its name and state, records a scheme's or provider's message about the money. It decides nothing.
-	EntryMessage = "message "
 	// EntryReference, followed by its kind, is a [ProviderReference].
 	EntryReference = "reference "
 	// EntryStatus is a [LateStatus].

@@ -122,7 +122,7 @@ func (k *Kinds) otherAmounts(ctx context.Context, tenant string) (map[string]int
 
 func isPayoutOf(account string, p *payment.Payment) bool {
 	mayBePaid := func(o *payment.Operation) bool { return o.Kind == payment.Payout && o.State != payment.Void }
-	if !slices.ContainsFunc(p.Operations, mayBePaid) || p.Terms.ReturnOf != "" || p.Inferred != nil {
+	if !slices.ContainsFunc(p.Admitted(), mayBePaid) || p.Terms.ReturnOf != "" {
 		return false
 	}
 	payer := p.Leg(payment.PayerLeg)

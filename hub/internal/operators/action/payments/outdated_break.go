@@ -41,7 +41,7 @@ func (k *Kinds) WhyOutdated(ctx context.Context, c ops.BreakCase) (string, error
 	return "", err
 }
 
-// storedLineage returns nil if the store has no payment with legs under an instance's key.
+// storedLineage returns nil if the store has no adjustable payment under an instance's key.
 func (k *Kinds) storedLineage(ctx context.Context, instance int64) (*lineage.Lineage, error) {
 	if instance == 0 {
 		return nil, nil
@@ -50,7 +50,7 @@ func (k *Kinds) storedLineage(ctx context.Context, instance int64) (*lineage.Lin
 	if errors.Is(err, ops.ErrNotFound) {
 		return nil, nil
 	}
-	if err != nil || t.Payment == nil || t.Payment.Inferred != nil {
+	if err != nil || t.Payment.CheckAdjustable() != nil {
 		return nil, err
 	}
 	return k.Store.LineageOf(ctx, t.Payment)

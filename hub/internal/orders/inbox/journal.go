@@ -5,13 +5,13 @@ import (
 	"errors"
 
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/internal/phee/observer"
+	"github.com/payhub/payhub/internal/payment/entry"
 )
 
 // journalEntry returns the entry for the journal of the payment that got the message, or should have. It has no name if the message
 // states no result. Only the first message with each state is recorded, so that polling does not grow the journal.
 func (w *work) journalEntry() sdk.Append {
-	name := observer.EntryMessage + w.m.Name + " " + w.m.Facts.State
+	name := entry.Message + w.m.Name + " " + w.m.Facts.State
 	const longestName = 256
 	if w.m.Facts.State == "" || len(name) > longestName {
 		return sdk.Append{}
@@ -23,11 +23,11 @@ func (w *work) journalEntry() sdk.Append {
 
 // journal appends the message's entry.
 func (w *work) journal(ctx context.Context) error {
-	entry := w.journalEntry()
-	if entry.Name == "" {
+	e := w.journalEntry()
+	if e.Name == "" {
 		return nil
 	}
-	_, _, err := w.engine.AppendJournal(ctx, entry)
+	_, _, err := w.engine.AppendJournal(ctx, e)
 	if errors.Is(err, sdk.ErrNotFound) { // the instance has no journal
 		return nil
 	}
