@@ -158,6 +158,7 @@ var layers = []layer{
 	hubFolder("rules", "engine/feel"),
 	hubFolder("execution"),
 	hubFolder("orders", "internal/auth"),
+	{"hub/internal/orders/backpressure", []string{"connectors/sdk", "engine/gateway"}},
 	{"hub/internal/orders/jsonbody", []string{"hub/internal/orders/intake"}},
 	hubFolder("books"),
 	hubFolder("clients", "internal/auth"),

@@ -3,7 +3,6 @@ package server
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"net"
 	"net/http"
@@ -11,20 +10,19 @@ import (
 
 	"github.com/payhub/payhub/engine/gateway"
 	"github.com/payhub/payhub/engine/gatewaypb"
-	"github.com/payhub/payhub/flows"
+	"github.com/payhub/payhub/hub/internal/clients/direct"
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/operators/action/admin"
 	"github.com/payhub/payhub/hub/internal/operators/backoffice"
-	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/internal/records/deployed"
-	"github.com/payhub/payhub/hub/internal/rules/hooks"
 	"github.com/payhub/payhub/hub/internal/server/access"
-	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/auth/guard"
 	"github.com/payhub/payhub/internal/platform/certificate"
 	"github.com/payhub/payhub/internal/platform/network"
 	"github.com/payhub/payhub/internal/platform/transient"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 )
 
 // openAccess opens the node's access control. certificates is nil without TLS.
@@ -52,47 +50,39 @@ func openAccess(n *node, certificates *certificate.Source) (*access.Control, err
 	return access.Open(&n.Config, o)
 }
 
-// checkDirectStarts keeps the engine's clients from starting a process that can move money. A channel may start a payment flow.
+// checkDirectStarts gives the guard and divertStart the tenants' current flows.
 func (s *generations) checkDirectStarts(a *access.Control, tenants *tenant.Directory, models *deployed.Models) {
 	s.guardedTenants.Store(tenants)
 	if a.Guard == nil {
 		return
 	}
 	a.Guard.SetMoneyJobs(declaredMoneyJobs(tenants))
-	a.Guard.SetStartCheck(func(ctx context.Context, s guard.Start) (isPayment bool, err error) {
-		isPayment, err = hooks.CheckDirectStart(tenants, s.ProcessID, s.Variables)
-		isPayment = isPayment || len(intake.PaymentBinders(tenants, s.ProcessID)) > 0
-		switch isPaymentFlow := isPayment && s.ProcessID != ""; {
-		case err != nil:
-			return isPayment, err
-		case s.IsListed && len(tenants.Binders(s.ProcessID)) == 0: // It would run without a journal.
-			return isPayment, fmt.Errorf("no tenant binds the process %q: name it in the tenant's flows", s.ProcessID)
-		case isPaymentFlow && !s.ByChannel:
-			return true, fmt.Errorf("the process %q is a payment flow, which only the role channel may start: use the payment API", s.ProcessID)
-		case isPaymentFlow:
-			return true, nil
-		}
-		return isPayment, denyMoneyStart(ctx, models, s)
-	})
+	a.Guard.SetStartCheck(direct.Check(tenants, models))
 }
 
-// denyMoneyStart denies the start of any process that has a money job. The hub's own flows, such as that of a refund or a batch, trust
-// their variables.
-func denyMoneyStart(ctx context.Context, models *deployed.Models, s guard.Start) (err error) {
-	process := s.ProcessID
-	if _, builtIn := flows.Find(process); !builtIn {
-		start := deployed.Start{ProcessID: s.ProcessID, DefinitionKey: s.DefinitionKey, Event: s.Event, Conditional: s.Conditional}
-		process, err = models.WithMoneyJob(ctx, start, auth.IsMoneyJob)
+// divertStart implements gateway.Config.DivertStart. The guard has checked the caller's right by then.
+func (s *generations) divertStart(
+	ctx context.Context, r *gatewaypb.CreateProcessInstanceRequest, awaitsResult bool,
+) (*gatewaypb.CreateProcessInstanceResponse, error) {
+	tenants := s.guardedTenants.Load()
+	if tenants == nil {
+		return nil, nil
 	}
-	switch {
-	case errors.Is(err, deployed.ErrNoStore) && s.ByChannel: // It is trusted with payments, and could otherwise start nothing.
-		return nil
-	case err != nil:
-		return fmt.Errorf("it is unknown whether this start can move money: %w", err)
-	case process != "":
-		return fmt.Errorf("the process %q can move money, so only the hub starts it: use the payment API", process)
+	switch isPayment, err := direct.IsPayment(tenants, r, awaitsResult); {
+	case !isPayment || err != nil:
+		return nil, err
+	case !s.root.HasRole("hub"):
+		return nil, status.Errorf(codes.FailedPrecondition,
+			"the process %q is a payment flow: start it at a node with the role hub", r.GetBpmnProcessId())
+	case s.current.Load() == nil:
+		return nil, status.Error(codes.Unavailable, "the hub is starting")
 	}
-	return nil
+	g, release := s.acquire()
+	defer release()
+	if g.intake == nil {
+		return nil, status.Error(codes.Unavailable, "the hub has no tenants yet")
+	}
+	return direct.Start(ctx, g.intake, g.Client, r)
 }
 
 // approvals holds users' engine commands for an approval, and shows the approver what a deployment changes.

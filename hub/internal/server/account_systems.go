@@ -193,29 +193,6 @@ func accountSystemHandlers(h *Host) ([]sdk.Handler, error) {
 	return append(h.phee.AccountSystemHandlers(readable), steps...), nil
 }
 
-// executorHandlers serve the money tasks of all tenants.
-func executorHandlers(h *Host) ([]sdk.Handler, error) {
-	systems, err := h.accountSystems()
-	if err != nil {
-		return nil, err
-	}
-	further, err := h.furtherSystems()
-	if err != nil {
-		return nil, err
-	}
-	executor := newExecutor(h, systems)
-	executor.Further = furtherForExecutor(h.Hub.Tenants, further)
-	grants, err := readGrants(h)
-	if err != nil {
-		return nil, failure.New("start", "hub.tenants: "+err.Error(), "")
-	}
-	executor.AccountAt = grants.AccountAt
-	if err := connectRails(h, executor); err != nil {
-		return nil, err
-	}
-	return moneyTaskHandlers(h, executor)
-}
-
 // Tenant is what a kind of account system is given beside its settings.
 type Tenant struct {
 	ID    string
@@ -314,3 +291,5 @@ func clientCredentials(a config.AccountSystem) *clientcredentials.Config {
 	}
 	return &clientcredentials.Config{TokenURL: a.OAuth.TokenURL, ClientID: a.OAuth.ClientID, ClientSecret: a.OAuth.ClientSecret, Scopes: a.Scopes}
 }
+
+func hasAccountSystems(h *Host) bool { return h.dev || h.HasRole("connectors") }

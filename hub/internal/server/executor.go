@@ -2,74 +2,124 @@ package server
 
 import (
 	"context"
-	"maps"
 	"slices"
 
+	"github.com/payhub/payhub/connectors/rail"
+	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/execution/executor"
-	"github.com/payhub/payhub/hub/internal/orders/inbox"
+	"github.com/payhub/payhub/hub/internal/execution/places"
 	"github.com/payhub/payhub/hub/internal/orders/returns"
+	"github.com/payhub/payhub/hub/internal/orders/safeguards"
 	"github.com/payhub/payhub/hub/internal/records/restored"
+	"github.com/payhub/payhub/hub/internal/rules/grant"
 	"github.com/payhub/payhub/hub/internal/rules/velocity"
+	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/platform/failure"
 )
 
-// newExecutor returns the executor of the money tasks of all tenants.
-func newExecutor(h *Host, systems systemsByTenant) *executor.Executor {
-	reserved, escrow := map[string][]string{}, map[string][]string{}
-	for _, t := range h.Hub.Tenants {
-		escrow[t.ID] = t.EscrowAccounts
-		reserved[t.ID] = slices.Collect(maps.Values(t.SuspenseAccounts))
+// executorHandlers serve the money tasks of all tenants.
+func executorHandlers(h *Host) ([]sdk.Handler, error) {
+	systems, err := h.accountSystems()
+	if err != nil {
+		return nil, err
 	}
-	e := executor.New(systems, h.Client, safeguards{host: h, barrier: restored.NewRestoreBarrier(h.Client)})
-	e.Retention, e.Log, e.Clock = h.Engine.Idempotency.Retention, h.log, h.now
-	e.Screen = newScreener(h).Screen
-	e.Suspense = suspenseAccounts(h.Hub.Tenants)
-	e.Reserved = func(tenant, account string) bool { return slices.Contains(reserved[tenant], account) }
-	e.Income = ownAccounts(h, incomeAccounts)
-	e.Escrow = func(tenant, account string) bool { return slices.Contains(escrow[tenant], account) }
-	e.AccountAttributes = listedAttributes(h)
+	further, err := h.furtherSystems()
+	if err != nil {
+		return nil, err
+	}
+	grants, err := readGrants(h)
+	if err != nil {
+		return nil, failure.New("start", "hub.tenants: "+err.Error(), "")
+	}
+	directory, err := h.places()
+	if err != nil {
+		return nil, err
+	}
+	limits, err := payerLimits(h)
+	if err != nil {
+		return nil, err
+	}
+	rules := h.safeguards()
+	e := executor.New(systems, h.Client, rules)
+	e.Retention, e.Log, e.Clock, e.Engine = h.Engine.Idempotency.Retention, h.log, h.now, h.Client
+	e.Further, e.OwnAccounts = furtherForExecutor(h.Hub.Tenants, further), safeguards.AccountsOf(h.Hub.Tenants).ForExecutor()
+	e.Screen, e.AccountAttributes, e.AccountAt = rules.Screener.Screen, listedAttributes(h), grants.AccountAt
 	tallies := velocity.Tallies{Engine: h.Client, Heads: &velocity.Heads{}, Retention: e.Retention}
 	e.Tally = func(r contract.TallyRequest) (executor.Tally, error) { return tallies.Parse(r) }
-	e.Engine = h.Client
-	e.LoanCents = loanCentsAccounts(h)
-	e.BookReturn = newReturns(h, inbox.New(h.Client)).Book
 	debtors := &returns.Debtors{Read: h.archive.Debts, Now: h.now, Log: h.log}
 	e.Receivables = returns.Collector{Engine: h.Client, Refunds: h.refunds, Debtors: debtors}
-	return e
+	e.Due, e.Submissions = dueSettings(h), h.submissions()
+	rules.Limit(e, limits)
+	requireLease(e, &h.lease)
+	e.Rails = func(at payment.Place) (rail.Rail, bool) {
+		if r := rules.Rails.Find(at.Tenant, at.Rail); r != nil {
+			return r, true
+		}
+		return nil, false
+	}
+	if hub := publicAddress(h); hub != "" {
+		e.CallbackURL = func(owner int64, p *payment.Payment, o *payment.Operation) string {
+			return places.CallbackURL(hub, owner, p, o)
+		}
+	}
+	return gatedHandlers(h, e, directory), nil
 }
 
-// ownAccounts returns whether an account is among those that list returns for its tenant.
-func ownAccounts(h *Host, list func(config.Tenant) []string) func(tenant, account string) bool {
-	accounts := map[string][]string{}
+// openSafeguards must follow a successful h.places.
+func openSafeguards(h *Host) safeguards.Service {
+	rails, _ := h.rails()
+	directory, _ := h.places()
+	return safeguards.Service{
+		Engine: h.Client, Refunds: h.refunds, Archive: h.archive, Rails: rails, Places: directory, Screener: newScreener(h),
+		Barrier: restored.NewRestoreBarrier(h.Client),
+	}
+}
+
+func payerLimits(h *Host) (velocity.TenantLimits, error) {
+	limits, err := velocity.ReadLimits(h.Client, h.Hub.Tenants, h.Engine.Idempotency.Retention)
+	if err != nil {
+		return nil, failure.New("start", "hub.tenants: "+err.Error(), "")
+	}
+	return limits, nil
+}
+
+// maxSharedPlaces bounds the worker slots of a hub with very many places.
+const maxSharedPlaces = 64
+
+// gatedHandlers puts an executor behind the gates of the places, and returns its handlers.
+func gatedHandlers(h *Host, e *executor.Executor, directory *places.Directory) []sdk.Handler {
+	e.Gates, e.Identities, e.CheckLedger = directory.Gate, directory, directory.CheckLedger
+	h.telemetry.WatchPlaces(directory)
+	for _, p := range directory.All {
+		h.background(func(ctx context.Context) { p.Gate.Watch(ctx, p.Probe) })
+	}
+	// Even if every place hangs with all of its slots in use, workers are left to hand the other jobs back.
+	workers := h.Hub.MaxJobs * (min(len(directory.All), maxSharedPlaces) + 1)
+	handlers := e.Handlers()
+	for i, handler := range handlers {
+		handlers[i] = handler.With(sdk.MaxJobs(workers))
+	}
+	return handlers
+}
+
+// listedAttributes returns the lookup of [AccountAttributes] by a tenant's id.
+func listedAttributes(h *Host) func(tenant string) []string {
+	names := map[string][]string{}
 	for _, t := range h.Hub.Tenants {
-		accounts[t.ID] = list(t)
+		names[t.ID] = AccountAttributes(t)
 	}
-	return func(tenant, account string) bool { return account != "" && slices.Contains(accounts[tenant], account) }
+	return func(tenant string) []string { return names[tenant] }
 }
 
-// incomeAccounts lists the accounts that get a tenant's fees and the cents of its loans.
-func incomeAccounts(t config.Tenant) []string {
-	return slices.AppendSeq(t.FeeAccounts(), maps.Values(t.LoanCentsAccounts))
-}
-
-// suspenseAccounts returns the lookup of a tenant's suspense account for a currency.
-func suspenseAccounts(tenants []config.Tenant) func(string, money.Currency) string {
-	accounts := map[string]map[string]string{}
-	for _, t := range tenants {
-		accounts[t.ID] = t.SuspenseAccounts
+// AccountAttributes lists those that a tenant's hooks, limits and grants read.
+func AccountAttributes(t config.Tenant) []string {
+	names := slices.Concat(t.AccountAttributes, grant.Attributes(t))
+	for _, limit := range t.PayerLimits {
+		if limit.Attribute != "" {
+			names = append(names, limit.Attribute)
+		}
 	}
-	return func(tenant string, currency money.Currency) string { return accounts[tenant][string(currency)] }
-}
-
-// loanCentsAccounts returns the lookup of a tenant's account for the cents of loans.
-func loanCentsAccounts(h *Host) func(context.Context, string, money.Currency) (string, error) {
-	accounts := map[string]map[string]string{}
-	for _, t := range h.Hub.Tenants {
-		accounts[t.ID] = t.LoanCentsAccounts
-	}
-	return func(ctx context.Context, tenant string, currency money.Currency) (string, error) {
-		return accounts[tenant][string(currency)], nil
-	}
+	return names
 }

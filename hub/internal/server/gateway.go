@@ -5,13 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync/atomic"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/gateway"
 	"github.com/payhub/payhub/engine/gateway/rest"
 	enginenode "github.com/payhub/payhub/engine/node"
-	"github.com/payhub/payhub/hub/internal/operators/backoffice"
+	"github.com/payhub/payhub/hub/internal/operators/enginebatch"
 	"github.com/payhub/payhub/hub/internal/operators/enginequery"
 	"github.com/payhub/payhub/hub/internal/records/deployed"
 	"github.com/payhub/payhub/hub/internal/records/restored"
@@ -51,7 +50,7 @@ func joinAsGateway(ctx context.Context, p process) error {
 // ownGateway is the gateway of this process.
 type ownGateway struct {
 	*gateway.Server
-	operations atomic.Pointer[backoffice.API] // runs batch operations; a hub sets it before the HTTP listener serves
+	batches enginebatch.Operations // a hub sets its API before the HTTP listener serves
 }
 
 // startGateway serves gRPC and the engine's REST API. store and clock may be nil.
@@ -93,7 +92,7 @@ func startGateway(p process, router gateway.Router, store *ops.Store, clock *dev
 	publishAccessRecords(n, l.access, server.PublishMessage)
 
 	g := &ownGateway{Server: server}
-	c := rest.Config{Ending: l.draining, StartBatch: g.startBatch, ControlBatch: g.controlBatch}
+	c := rest.Config{Ending: l.draining, StartBatch: g.batches.Start, ControlBatch: g.batches.Control}
 	if clock != nil {
 		n.devActuator.attach(&c, clockControl{clock, server, n.Engine.Partitions})
 	}
@@ -107,22 +106,4 @@ func startGateway(p process, router gateway.Router, store *ops.Store, clock *dev
 		l.serveRoutes()
 	}
 	return g, nil
-}
-
-// admit applies the gateway's backpressure to a new payment. It is an api.Admit.
-func (g *ownGateway) admit(o sdk.Once) (func(), error) {
-	c := gateway.Creation{
-		Tenant: o.Tenant, Partition: g.IdempotencyPartition(o.Tenant, o.API, o.Key), MaxJobWait: o.MaxJobWait, Calls: o.Calls,
-	}
-	if target := g.MoveTarget(o.Tenant, o.API, o.Key); target != 0 {
-		// The home counts too: it records the key, and runs a payment that cannot move.
-		if err := g.Admission.Check(c); err != nil {
-			return nil, err
-		}
-		c.Partition = target
-	}
-	if o.ProcessID == "" { // the early check, before the body is parsed, creates nothing
-		return func() {}, g.Admission.Check(c)
-	}
-	return g.Admission.Enter(c)
 }

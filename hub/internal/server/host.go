@@ -13,6 +13,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/execution/submission"
 	"github.com/payhub/payhub/hub/internal/operators/backoffice"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
+	"github.com/payhub/payhub/hub/internal/orders/safeguards"
 	"github.com/payhub/payhub/hub/internal/records/archive"
 	"github.com/payhub/payhub/hub/internal/records/refund"
 	"github.com/payhub/payhub/hub/internal/records/settings"
@@ -39,6 +40,7 @@ type Host struct {
 	accountSystems func() (systemsByTenant, error)
 	furtherSystems func() (map[payment.Place]ams.System, error)
 	rails          func() (places.Set, error)
+	safeguards     func() safeguards.Service
 	submissions    func() *submission.Service
 	places         func() (*places.Directory, error)
 	participants   map[string]func() (*mojaloop.Participant, error) // by tenant
@@ -61,7 +63,8 @@ func newHost(p process, client *sdk.Client) *Host {
 	h.accountSystems = sync.OnceValues(func() (systemsByTenant, error) { return openAccountSystems(h) })
 	h.furtherSystems = sync.OnceValues(func() (map[payment.Place]ams.System, error) { return openFurtherSystems(h) })
 	h.rails = sync.OnceValues(func() (places.Set, error) { return openRails(h) })
-	h.submissions = sync.OnceValue(func() *submission.Service { return openSubmissions(h) })
+	h.safeguards = sync.OnceValue(func() safeguards.Service { return openSafeguards(h) })
+	h.submissions = sync.OnceValue(func() *submission.Service { return submission.New(h.safeguards().Rails, h.safeguards()) })
 	h.places = sync.OnceValues(func() (*places.Directory, error) { return openPlaces(h) })
 	for _, t := range p.Hub.Tenants {
 		if t.Scheme == tenant.SchemeMojaloop {

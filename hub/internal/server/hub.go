@@ -36,7 +36,7 @@ func startHub(h *Host, gateway *ownGateway, store *ops.Store) (err error) {
 		return err
 	}
 	if gateway != nil {
-		h.onActive(func() { gateway.operations.Store(operations) })
+		h.onActive(func() { gateway.batches.API.Store(operations) })
 	}
 	routes := h.listeners.routes
 	if h.dev {

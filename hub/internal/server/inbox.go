@@ -13,6 +13,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/orders/inbox"
 	"github.com/payhub/payhub/internal/auth/guard"
 	"github.com/payhub/payhub/internal/platform/failure"
+	"github.com/payhub/payhub/internal/platform/periodic"
 )
 
 // startInbox serves the jobs and endpoints of inbound messages.
@@ -56,11 +57,9 @@ func startInbox(h *Host) (*inbox.Inbox, error) {
 		}),
 		inbox.Action(contract.InboxCompensate, flows.LateBooking), inbox.Action(contract.InboxRefund, flows.LateReversal),
 		inbox.Collections(flows.LateCollection), inbox.TransferQueries(transferQueries(h)),
-		inbox.Changed(func(ctx context.Context, payment contract.EndedPayment, change contract.Change) error {
-			return paymentChanged(ctx, client, payment, change)
-		}))
-	callbacks.Receive, callbacks.Archive, callbacks.Report = box.Receive, h.archive, newReturns(h, box).Report
-	bookWaitingReturns(h, newReturns(h, box), *callbacks)
+		inbox.Changed(h.safeguards().PaymentChanged))
+	callbacks.Receive, callbacks.Archive, callbacks.Report = box.Receive, h.archive, h.safeguards().Returns(box).Report
+	h.startJob(periodic.WaitingReturns, h.safeguards().BookWaitingReturns(box, *callbacks))
 	callbacks.Register(h.listeners.routes)
 	runSubmissions(h, callbacks)
 	box.Register(h.listeners.routes)

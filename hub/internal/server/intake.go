@@ -3,11 +3,14 @@ package server
 import (
 	"log/slog"
 
+	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/internal/records/deployed"
 	"github.com/payhub/payhub/hub/internal/rules/hooks"
+	"github.com/payhub/payhub/hub/internal/rules/lookup"
 	"github.com/payhub/payhub/internal/phee/imported"
 )
 
@@ -17,7 +20,14 @@ func openIntake(h *Host, tenants *tenant.Directory, models *deployed.Models) err
 	if err := connectStarter(h); err != nil {
 		return err
 	}
-	h.starter.OwnCustomer, h.starter.SchemeNames = ownCustomers(h), schemeNames(h.Hub.Tenants)
+	customers := lookup.Customers{Engine: h.Client, SchemeNames: schemeNames(h.Hub.Tenants), System: func(tenant string) (ams.System, bool) {
+		systems, err := readableSystems(h)
+		if err != nil { // it has failed the node's start
+			return nil, false
+		}
+		return systems(tenant)
+	}}
+	h.starter.OwnCustomer, h.starter.SchemeNames = customers.IsOwn, customers.SchemeNames
 	h.starter.RequireBinding = requireBinding(h)
 	h.starter.Outdated = h.Outdated
 	rails, err := h.rails()
@@ -35,4 +45,12 @@ func openIntake(h *Host, tenants *tenant.Directory, models *deployed.Models) err
 	h.intake.Imports = imported.Store{Engine: h.Client, Tenants: importers(h.Hub.Tenants)}
 	h.workers.serve("hooks", hooks.Handlers(h.Client, h.now, listedAttributes(h)))
 	return nil
+}
+
+func schemeNames(tenants []config.Tenant) map[string]string {
+	names := map[string]string{}
+	for _, t := range tenants {
+		names[t.ID] = fspIDOf(t)
+	}
+	return names
 }

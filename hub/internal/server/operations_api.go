@@ -7,6 +7,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/clients/api"
 	"github.com/payhub/payhub/hub/internal/operators/action"
 	"github.com/payhub/payhub/hub/internal/operators/backoffice"
+	"github.com/payhub/payhub/hub/internal/orders/safeguards"
 	"github.com/payhub/payhub/hub/internal/records/apikeys"
 	"github.com/payhub/payhub/hub/internal/records/deployed"
 	"github.com/payhub/payhub/internal/ops"
@@ -18,7 +19,7 @@ func startOperationsAPI(h *Host, store *ops.Store, payments *paymentParts) (*bac
 	access := h.listeners.access
 	parts := backoffice.Dependencies{
 		Dependencies: action.Dependencies{
-			Engine: operator{h.Client}, Store: store, Log: h.log, Now: time.Now,
+			Engine: action.Gateway{Client: h.Client}, Store: store, Log: h.log, Now: time.Now,
 			FourEyes: access.FourEyes(), ApprovalTime: h.Operations.ApprovalTime,
 		},
 		Timeout: backoffice.DefaultTimeout, Gate: access.Gate(), MaskFields: h.Mask.Fields, StallTimeout: h.Hub.StallTimeout,
@@ -76,8 +77,8 @@ func addTenantParts(parts *backoffice.Dependencies, h *Host, payments *paymentPa
 	parts.Tenants = tenantIDs(h.Hub.Tenants)
 	parts.Payments = backoffice.PaymentParts{
 		Refunds: h.intake, Intake: h.intake, Drafter: payments.batches, Systems: systems,
-		Returns: new(newReturns(h, payments.inbox)), Exceptions: payments.inbox, Reconciler: reconciler,
-		Client: h.Client, Suspense: suspenseAccounts(h.Hub.Tenants),
+		Returns: new(h.safeguards().Returns(payments.inbox)), Exceptions: payments.inbox, Reconciler: reconciler,
+		Client: h.Client, Suspense: safeguards.AccountsOf(h.Hub.Tenants).Suspense,
 	}
 	parts.Places.Directory, parts.Places.Rails, parts.Places.Submissions = *directory, rails, h.submissions()
 	parts.Admin.Settings, parts.Admin.Webhooks, parts.Admin.Orders = h.generations.follower, h.clients.Webhooks, h.clients.Orders

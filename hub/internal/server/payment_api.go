@@ -1,9 +1,7 @@
 package server
 
 import (
-	"context"
 	"fmt"
-	"log/slog"
 	"net/url"
 	"os"
 	"slices"
@@ -11,18 +9,16 @@ import (
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/clients/api"
 	v1 "github.com/payhub/payhub/hub/internal/clients/v1"
 	"github.com/payhub/payhub/hub/internal/clients/v1/rest"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/operators/backoffice"
+	"github.com/payhub/payhub/hub/internal/orders/backpressure"
 	"github.com/payhub/payhub/hub/internal/orders/batch"
-	"github.com/payhub/payhub/hub/internal/orders/inbox"
 	"github.com/payhub/payhub/hub/internal/orders/payroll"
 	"github.com/payhub/payhub/hub/internal/records/archive"
 	"github.com/payhub/payhub/hub/internal/records/refund"
-	"github.com/payhub/payhub/hub/internal/rules/hooks"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/callback"
 	"github.com/payhub/payhub/internal/ops"
@@ -41,7 +37,7 @@ func startPaymentAPI(h *Host, tenants *tenant.Directory, gateway *ownGateway, st
 		return nil, nil, failure.New("start", "hub.tenants: "+err.Error(), "")
 	}
 	if gateway != nil && h.Hub.Gateway == "" {
-		h.intake.Admit = gateway.admit
+		h.intake.Admit = backpressure.Gateway{Server: gateway.Server}.Admit
 	}
 	h.intake.JobWait = h.Hub.JobWait
 	l := h.listeners
@@ -51,7 +47,7 @@ func startPaymentAPI(h *Host, tenants *tenant.Directory, gateway *ownGateway, st
 	options = append(options, api.ResponseSigners(responseSigners(tenants)))
 	var totals batch.Now
 	if store != nil {
-		totals = batchTotals(store, h.log)
+		totals = payroll.StoredTotals(store, h.log)
 		options = append(options, api.BatchNow(totals))
 	}
 	batches := newBatches(h)
@@ -123,43 +119,6 @@ func archiveOf(h *Host, store *ops.Store) *archive.Archive {
 		old.StoreRetention = h.Operations.Retention
 	}
 	return old
-}
-
-// paymentChanged reports a late change of an ended payment to its batch, its notification hook and its client.
-func paymentChanged(ctx context.Context, client *sdk.Client, p contract.EndedPayment, change contract.Change) error {
-	if err := rowChanged(ctx, client, p); err != nil {
-		return err
-	}
-	if err := hooks.NotifyAgain(ctx, client, p); err != nil {
-		return err
-	}
-	return callback.Again(ctx, client, p, change)
-}
-
-// rowChanged reports a late change of a payment to its batch, and opens an exception if another batch has paid the same row.
-func rowChanged(ctx context.Context, client *sdk.Client, p contract.EndedPayment) error {
-	if err := batch.RecordChange(ctx, client, p); err != nil {
-		return err
-	}
-	exception, err := batch.PaidTwice(ctx, client, p, time.Now())
-	if err == nil && exception != nil {
-		_, err = inbox.New(client).Receive(ctx, *exception)
-	}
-	return err
-}
-
-// batchTotals reads a batch's totals from the operations store. While that is unavailable, they come from the engine.
-func batchTotals(store *ops.Store, log *slog.Logger) batch.Now {
-	return func(ctx context.Context, id string) (sums []contract.BatchSum) {
-		found, err := ops.NewBatches(store).List(ctx, ops.BatchFilter{ID: id}, ops.Page{Limit: 1})
-		for _, b := range found.Items {
-			sums, err = batch.Add(b.Sums, func(s ops.BatchSum) contract.BatchSum { return s.BatchSum })
-		}
-		if err != nil {
-			log.Warn("the operations store could not be read for a batch's totals", "batch", id, "error", err)
-		}
-		return sums
-	}
 }
 
 // readVerifiers reads the public keys of the tenants whose clients sign requests.

@@ -12,7 +12,6 @@ import (
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/mojaloop"
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/phee/flowend"
@@ -96,9 +95,7 @@ func describeAccountSystemJobs() []sdk.Handler { return jobs.Handlers(nil) }
 
 // startReaper serves the jobs that resolve stale holds, and keeps each tenant's reaper process running.
 func startReaper(ctx context.Context, h *Host) error {
-	handlers, err := h.phee.ReaperHandlers(ctx, func(ctx context.Context, p contract.EndedPayment, change contract.Change) error {
-		return paymentChanged(ctx, h.Client, p, change)
-	})
+	handlers, err := h.phee.ReaperHandlers(ctx, h.safeguards().PaymentChanged)
 	if len(handlers) == 0 {
 		return err
 	}

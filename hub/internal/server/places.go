@@ -6,9 +6,7 @@ import (
 	"errors"
 	"time"
 
-	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/internal/config"
-	"github.com/payhub/payhub/hub/internal/execution/executor"
 	"github.com/payhub/payhub/hub/internal/execution/gate"
 	"github.com/payhub/payhub/hub/internal/execution/places"
 	"github.com/payhub/payhub/hub/internal/records/restored"
@@ -76,29 +74,6 @@ func systemPlace(h *Host, t config.Tenant) *places.Place {
 			return gate.Unavailable
 		},
 	}
-}
-
-// maxSharedPlaces bounds the worker slots of a hub with very many places.
-const maxSharedPlaces = 64
-
-// moneyTaskHandlers puts an executor behind the gates of the places, and returns its handlers.
-func moneyTaskHandlers(h *Host, e *executor.Executor) ([]sdk.Handler, error) {
-	directory, err := h.places()
-	if err != nil {
-		return nil, err
-	}
-	e.Gates, e.Identities, e.CheckLedger = directory.Gate, directory, directory.CheckLedger
-	h.telemetry.WatchPlaces(directory)
-	for _, p := range directory.All {
-		h.background(func(ctx context.Context) { p.Gate.Watch(ctx, p.Probe) })
-	}
-	// Even if every place hangs with all of its slots in use, workers are left to hand the other jobs back.
-	workers := h.Hub.MaxJobs * (min(len(directory.All), maxSharedPlaces) + 1)
-	handlers := e.Handlers()
-	for i, handler := range handlers {
-		handlers[i] = handler.With(sdk.MaxJobs(workers))
-	}
-	return handlers, nil
 }
 
 // connectStarter has new payments refused while their places are down, and their callback addresses signed.

@@ -13,7 +13,6 @@ import (
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/connect"
 	"github.com/payhub/payhub/hub/internal/dev/devrail"
-	"github.com/payhub/payhub/hub/internal/execution/executor"
 	"github.com/payhub/payhub/hub/internal/execution/places"
 	"github.com/payhub/payhub/internal/payment"
 )
@@ -114,34 +113,6 @@ func openRail(e RailEntry, kind string, settings map[string]any) (rail.Rail, err
 		return nil, err
 	}
 	return open(e, settings)
-}
-
-// connectRails lets an executor use the tenants' rails and limits.
-func connectRails(h *Host, e *executor.Executor) error {
-	opened, err := h.rails()
-	if err != nil {
-		return err
-	}
-	limits, err := payerLimits(h)
-	if err != nil {
-		return err
-	}
-	e.Limits, e.BookReturn = limits.claim, limits.freeing(e.BookReturn)
-	limitGrants(h, e)
-	e.Due, e.Submissions = dueSettings(h), h.submissions()
-	requireLease(e, &h.lease)
-	e.Rails = func(at payment.Place) (rail.Rail, bool) {
-		if r := opened.Find(at.Tenant, at.Rail); r != nil {
-			return r, true
-		}
-		return nil, false
-	}
-	if hub := publicAddress(h); hub != "" {
-		e.CallbackURL = func(owner int64, p *payment.Payment, o *payment.Operation) string {
-			return places.CallbackURL(hub, owner, p, o)
-		}
-	}
-	return nil
 }
 
 // publicAddress is where adapters reach the hub. It is empty if that is not known, and pending operations are then only polled.

@@ -30,3 +30,12 @@ func railCallbacks(h *Host, peers []inbox.Peer) (*places.Callbacks, error) {
 		Engine: h.Client, WithLegs: journal.WithLegs, APIs: api.TransferAPIs(), Rails: rails, Addresses: addresses, Now: time.Now, Log: h.log,
 	}, err
 }
+
+// runSubmissions seals, sends and follows the submissions of all rails.
+func runSubmissions(h *Host, callbacks *places.Callbacks) {
+	service := h.submissions()
+	service.Connect(callbacks)
+	for _, q := range service.All() {
+		h.background(q.Run)
+	}
+}

@@ -3,9 +3,7 @@ package server
 import (
 	"context"
 	"fmt"
-	"maps"
 	"regexp"
-	"slices"
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams"
@@ -15,6 +13,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/execution/places"
 	"github.com/payhub/payhub/hub/internal/execution/receipts"
+	"github.com/payhub/payhub/hub/internal/orders/safeguards"
 	"github.com/payhub/payhub/internal/payment/journal"
 	"github.com/payhub/payhub/internal/platform/periodic"
 	"github.com/payhub/payhub/internal/platform/retry"
@@ -51,24 +50,14 @@ func startRailJobs(h *Host, c *places.Configured, intake places.Intake) {
 			return c.Recover(ctx, intake)
 		})
 	})
-	// Payouts that wait or fail may lack float, so the balance is then read more often.
-	h.startJob(periodic.RailTopUp.For(c.Place.String()), func(ctx context.Context, _ time.Time) error {
-		status := c.Gate.Status()
-		troubled := status.Backlog > 0 || c.Now().Sub(status.LastErrorAt) < 2*periodic.RailTopUp.Interval
-		if troubled && !c.Gate.Down() {
-			c.ReadBalance(ctx)
-		}
-		return nil
-	})
+	h.startJob(periodic.RailTopUp.For(c.Place.String()), c.AwaitTopUp)
 }
 
 // newValidator returns the check of incoming payments against the account systems of this node.
 func newValidator(h *Host) places.Validator {
 	return places.Validator{
 		Collections: places.Collections{Engine: h.Client, WithLegs: journal.WithLegs},
-		Internal: ownAccounts(h, func(t config.Tenant) []string {
-			return slices.AppendSeq(incomeAccounts(t), maps.Values(t.SuspenseAccounts))
-		}),
+		Internal:    safeguards.AccountsOf(h.Hub.Tenants).IsInternal,
 		System: func(tenant string) (ams.System, error) {
 			if !h.HasRole("connectors") {
 				return nil, places.ErrNoSystems

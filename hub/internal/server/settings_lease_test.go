@@ -8,6 +8,7 @@ import (
 
 	"github.com/payhub/payhub/hub/internal/execution/executor"
 	"github.com/payhub/payhub/hub/internal/records/settings"
+	"github.com/payhub/payhub/hub/internal/rules/velocity"
 	"github.com/payhub/payhub/internal/payment"
 )
 
@@ -16,7 +17,7 @@ func TestAnExecutorWithoutALeaseServesOnlyEarlierPayments(t *testing.T) {
 	const before, after = 1_000, 60_000
 	lease.Renew(time.UnixMilli(before))
 	e := &executor.Executor{
-		Limits: tenantLimits{}.claim,
+		Limits: velocity.TenantLimits{}.Claim,
 		Due:    func(context.Context, *payment.Payment) (payment.Due, error) { return payment.Due{}, nil },
 	}
 	requireLease(e, &lease)

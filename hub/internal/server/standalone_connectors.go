@@ -6,10 +6,12 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/payhub/payhub/connectors/http"
 	"github.com/payhub/payhub/connectors/notify"
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/hub/internal/records/refund"
 	"github.com/payhub/payhub/internal/platform/failure"
 )
 
@@ -68,6 +70,7 @@ func serveBuiltins(ctx context.Context, p process, names []string) error {
 }
 
 func startBuiltins(ctx context.Context, h *Host, names []string) error {
+	h.refunds = refund.New(h.Client, nil, h.archive, time.Now)
 	var all []sdk.Handler
 	for _, name := range names {
 		i := slices.IndexFunc(BuiltinConnectors, func(b BuiltinConnector) bool { return b.Name == name })

@@ -1,18 +1,14 @@
 package server
 
 import (
-	"context"
 	"slices"
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/hub/internal/execution/executor"
 	"github.com/payhub/payhub/hub/internal/orders/asks"
 	"github.com/payhub/payhub/hub/internal/orders/request"
 	"github.com/payhub/payhub/hub/internal/orders/starts"
 	"github.com/payhub/payhub/hub/internal/records/deployed"
-	"github.com/payhub/payhub/hub/internal/rules/velocity"
-	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/platform/failure"
 )
 
@@ -24,7 +20,7 @@ func serveStarts(h *Host, models *deployed.Models) error {
 	}
 	service := &starts.Service{
 		Client: h.Client, Orders: h.intake, Grants: grants, Models: models, Retention: h.Engine.Idempotency.Retention,
-		Counter: newGrantCounter(h), Screen: newScreener(h).Screen, Keeps: h.archive.Keeps,
+		Counter: starts.NewCounter(h.Client), Screen: newScreener(h).Screen, Keeps: h.archive.Keeps,
 	}
 	if h.isMocked() { // A scenario's case has no store, and its starts must not fail where those of the hub would not.
 		kept := h.Operations.Retention
@@ -44,20 +40,4 @@ func readGrants(h *Host) (starts.Grants, error) {
 func newAgreements(h *Host) (starts.Agreements, error) {
 	grants, err := readGrants(h)
 	return starts.Agreements{Client: h.Client, Orders: h.intake, Grants: grants, Retention: h.Engine.Idempotency.Retention}, err
-}
-
-func newGrantCounter(h *Host) starts.Counter {
-	return starts.Counter{Engine: h.Client, Heads: &velocity.Heads{}}
-}
-
-// limitGrants has an executor count a payment against its grant, before the limits of its payer.
-// A payment under a named grant counts against no limit of its payer.
-func limitGrants(h *Host, e *executor.Executor) {
-	counter, ofPayer := newGrantCounter(h), e.Limits
-	e.Limits = func(ctx context.Context, p *payment.Payment, payer payment.Spender) (*payment.Rejection, error) {
-		if rejection, err := counter.Claim(ctx, p); rejection != nil || err != nil || p.Terms.IsGranted() {
-			return rejection, err
-		}
-		return ofPayer(ctx, p, payer)
-	}
 }

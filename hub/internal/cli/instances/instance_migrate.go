@@ -6,10 +6,9 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/spf13/cobra"
-
 	"github.com/payhub/payhub/hub/internal/cli/kit"
-	"github.com/payhub/payhub/hub/internal/server"
+	"github.com/payhub/payhub/hub/internal/operators/action"
+	"github.com/spf13/cobra"
 )
 
 func instanceMigrateCommand(a *kit.App) *cobra.Command {
@@ -49,7 +48,7 @@ func instanceMigrateCommand(a *kit.App) *cobra.Command {
 				return a.Perform(c.Context(), what, migrationPath, o, body)
 			}
 			return a.WithGateway(c.Context(), what, func(ctx context.Context, g kit.GatewayClient) error {
-				if _, err := g.MigrateProcessInstance(ctx, server.MigrationRequest(key, target, elements)); err != nil {
+				if _, err := g.MigrateProcessInstance(ctx, action.MigrationRequest(key, target, elements)); err != nil {
 					return err
 				}
 				return printDone(a, what, key)

@@ -1,51 +1,44 @@
+// Package direct has the rules for clients that start a process at the engine, and not through a payment API.
 package direct
 
 import (
 	"context"
 	"errors"
 
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
-
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/gatewaypb"
 	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/internal/auth"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 )
 
-// divertStart implements gateway.Config.DivertStart. It gives the start of a tenant's payment flow to intake, so that it gets a key and
-// a journal. The guard has checked the caller's right by then.
-func (s *generations) divertStart(
-	ctx context.Context, r *gatewaypb.CreateProcessInstanceRequest, awaitsResult bool,
-) (*gatewaypb.CreateProcessInstanceResponse, error) {
-	tenants := s.guardedTenants.Load()
-	if tenants == nil || r.GetProcessDefinitionKey() > 0 || len(intake.PaymentBinders(tenants, r.GetBpmnProcessId())) == 0 {
-		return nil, nil
+// IsPayment reports whether a request starts a tenant's payment flow. It fails for such a request that intake cannot serve.
+func IsPayment(tenants *tenant.Directory, r *gatewaypb.CreateProcessInstanceRequest, awaitsResult bool) (bool, error) {
+	if r.GetProcessDefinitionKey() > 0 || len(intake.PaymentBinders(tenants, r.GetBpmnProcessId())) == 0 {
+		return false, nil
 	}
 	hasOptions := len(r.GetStartInstructions())+len(r.GetRuntimeInstructions())+len(r.GetTags())+len(r.GetBusinessId()) > 0
-	switch {
-	case awaitsResult || hasOptions:
-		return nil, status.Errorf(codes.InvalidArgument,
+	if awaitsResult || hasOptions {
+		return true, status.Errorf(codes.InvalidArgument,
 			"the process %q is a payment flow: start it with variables alone, and read its status from the payment API", r.GetBpmnProcessId())
-	case !s.root.HasRole("hub"):
-		return nil, status.Errorf(codes.FailedPrecondition,
-			"the process %q is a payment flow: start it at a node with the role hub", r.GetBpmnProcessId())
-	case s.current.Load() == nil:
-		return nil, status.Error(codes.Unavailable, "the hub is starting")
 	}
-	g, release := s.acquire()
-	defer release()
-	if g.intake == nil {
-		return nil, status.Error(codes.Unavailable, "the hub has no tenants yet")
-	}
-	accepted, err := g.intake.SubmitDirect(ctx, intake.DirectStart{
+	return true, nil
+}
+
+// Start gives such a request to intake, so that its payment gets a key and a journal.
+func Start(
+	ctx context.Context, orders *intake.Service, engine *sdk.Client, r *gatewaypb.CreateProcessInstanceRequest,
+) (*gatewaypb.CreateProcessInstanceResponse, error) {
+	accepted, err := orders.SubmitDirect(ctx, intake.DirectStart{
 		ProcessID: r.GetBpmnProcessId(), Version: max(0, r.GetVersion()), Variables: r.GetVariables(), CreatedBy: auth.Origin(ctx),
 	})
 	if err != nil {
 		return nil, startStatus(err)
 	}
-	view, err := g.Client.Lookup(ctx, accepted.Key)
+	view, err := engine.Lookup(ctx, accepted.Key)
 	if err != nil {
 		return nil, status.Errorf(codes.Unavailable, "the payment has started, but its instance could not be read: %v", err)
 	}

@@ -10,34 +10,34 @@ import (
 	"github.com/payhub/payhub/engine/gatewaypb"
 )
 
-// operator executes operators' actions through the gateway.
-type operator struct{ *sdk.Client }
+// Gateway implements [Engine] with a client of the gateway.
+type Gateway struct{ *sdk.Client }
 
 // SetVariables sets variables of an element instance.
-func (o operator) SetVariables(ctx context.Context, elementInstanceKey int64, variables any) error {
+func (g Gateway) SetVariables(ctx context.Context, elementInstanceKey int64, variables any) error {
 	text, err := json.Marshal(variables)
 	if err != nil {
 		return err
 	}
-	_, err = o.Gateway().SetVariables(ctx, &gatewaypb.SetVariablesRequest{ElementInstanceKey: elementInstanceKey, Variables: string(text)})
+	_, err = g.Gateway().SetVariables(ctx, &gatewaypb.SetVariablesRequest{ElementInstanceKey: elementInstanceKey, Variables: string(text)})
 	return err
 }
 
 // UpdateJobRetries sets the retries of a job.
-func (o operator) UpdateJobRetries(ctx context.Context, jobKey int64, retries int32) error {
-	_, err := o.Gateway().UpdateJobRetries(ctx, &gatewaypb.UpdateJobRetriesRequest{JobKey: jobKey, Retries: retries})
+func (g Gateway) UpdateJobRetries(ctx context.Context, jobKey int64, retries int32) error {
+	_, err := g.Gateway().UpdateJobRetries(ctx, &gatewaypb.UpdateJobRetriesRequest{JobKey: jobKey, Retries: retries})
 	return err
 }
 
 // ResolveIncident resolves an incident.
-func (o operator) ResolveIncident(ctx context.Context, incidentKey int64) error {
-	_, err := o.Gateway().ResolveIncident(ctx, &gatewaypb.ResolveIncidentRequest{IncidentKey: incidentKey})
+func (g Gateway) ResolveIncident(ctx context.Context, incidentKey int64) error {
+	_, err := g.Gateway().ResolveIncident(ctx, &gatewaypb.ResolveIncidentRequest{IncidentKey: incidentKey})
 	return err
 }
 
-// Migrate implements action.Engine.
-func (o operator) Migrate(ctx context.Context, instance, definition int64, elements map[string]string) error {
-	_, err := o.Gateway().MigrateProcessInstance(ctx, MigrationRequest(instance, definition, elements))
+// Migrate implements [Engine].
+func (g Gateway) Migrate(ctx context.Context, instance, definition int64, elements map[string]string) error {
+	_, err := g.Gateway().MigrateProcessInstance(ctx, MigrationRequest(instance, definition, elements))
 	return err
 }
 

@@ -1,8 +1,10 @@
+// Package enginebatch runs the batch operations of the engine's REST API as operators' actions.
 package enginebatch
 
 import (
 	"errors"
 	"net/http"
+	"sync/atomic"
 
 	"github.com/payhub/payhub/engine/gateway/rest"
 	"github.com/payhub/payhub/flows/contract"
@@ -14,7 +16,8 @@ import (
 )
 
 var batchKinds = map[string]contract.ActionKind{
-	rest.CancelBatch: contract.ActionCancel, rest.ResolveBatch: contract.ActionRetry, rest.MigrateBatch: contract.ActionMigrate, rest.ModifyBatch: contract.ActionMove,
+	rest.CancelBatch: contract.ActionCancel, rest.ResolveBatch: contract.ActionRetry,
+	rest.MigrateBatch: contract.ActionMigrate, rest.ModifyBatch: contract.ActionMove,
 }
 
 var problemCodes = map[int]codes.Code{
@@ -24,23 +27,28 @@ var problemCodes = map[int]codes.Code{
 
 var errNoBatches = status.Error(codes.Unimplemented, "batch operations need a node with the role hub")
 
-// startBatch hands a batch operation of the REST API to the operations API, which checks permissions and approval.
-func (g *ownGateway) startBatch(r *http.Request, b rest.BatchRequest) (string, error) {
-	if g.operations.Load() == nil {
+// Operations serves the batch operations once a hub has stored its API.
+type Operations struct {
+	API atomic.Pointer[backoffice.API]
+}
+
+// Start hands a batch operation of the REST API to the operations API, which checks permissions and approval.
+func (o *Operations) Start(r *http.Request, b rest.BatchRequest) (string, error) {
+	if o.API.Load() == nil {
 		return "", errNoBatches
 	}
-	id, err := g.operations.Load().StartBatchOperation(r, instances.BatchOperation{
+	id, err := o.API.Load().StartBatchOperation(r, instances.BatchOperation{
 		Kind: batchKinds[b.Type], Instances: b.Instances, Target: b.Target, Elements: b.Elements,
 	}, append([]byte(b.Type), b.Body...))
 	return id, batchStatus(err)
 }
 
-// controlBatch hands the cancellation, suspension or resumption of a batch operation to the operations API.
-func (g *ownGateway) controlBatch(r *http.Request, key, control string) error {
-	if g.operations.Load() == nil {
+// Control hands the cancellation, suspension or resumption of a batch operation to the operations API.
+func (o *Operations) Control(r *http.Request, key, control string) error {
+	if o.API.Load() == nil {
 		return errNoBatches
 	}
-	return batchStatus(g.operations.Load().ControlBatchOperation(r, key, action.Control(control)))
+	return batchStatus(o.API.Load().ControlBatchOperation(r, key, action.Control(control)))
 }
 
 func batchStatus(err error) error {

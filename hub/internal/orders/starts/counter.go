@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/internal/records/register"
 	"github.com/payhub/payhub/hub/internal/rules/velocity"
 	"github.com/payhub/payhub/internal/payment"
@@ -81,3 +82,6 @@ func (c Counter) apply(ctx context.Context, p *payment.Payment, check limitCheck
 	}
 	return rejection, err
 }
+
+// NewCounter returns a counter that has read nothing yet.
+func NewCounter(engine *sdk.Client) Counter { return Counter{Engine: engine, Heads: &velocity.Heads{}} }

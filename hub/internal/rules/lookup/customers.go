@@ -4,60 +4,49 @@ import (
 	"context"
 	"time"
 
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
-
 	"github.com/payhub/payhub/adapters/ams"
+	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
-	"github.com/payhub/payhub/hub/internal/config"
-	"github.com/payhub/payhub/hub/internal/rules/lookup"
 	"github.com/payhub/payhub/internal/payment/amscall"
 	"github.com/payhub/payhub/internal/payment/partyid"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 )
 
 // accountReadTimeout limits the lookup of a payee, for which a caller waits.
 const accountReadTimeout = 4 * time.Second
 
-func hasAccountSystems(h *Host) bool { return h.dev || h.HasRole("connectors") }
-
-func accountSystemOfTenant(h *Host, tenantID string) (ams.System, bool) {
-	systems, err := readableSystems(h)
-	if err != nil { // it has failed the node's start
-		return nil, false
-	}
-	return systems(tenantID)
+// Customers tells a tenant's own customers from the other parties of its scheme.
+type Customers struct {
+	Engine *sdk.Client
+	// System returns false for an account system that this node cannot read. A flow then looks the party up.
+	System func(tenant string) (ams.System, bool)
+	// SchemeNames has the fspId of each tenant.
+	SchemeNames map[string]string
 }
 
-// ownCustomers returns [intake.Starter.OwnCustomer].
-func ownCustomers(h *Host) func(context.Context, string, contract.Party, string) (bool, error) {
-	tenants := map[string]config.Tenant{}
-	for _, t := range h.Hub.Tenants {
-		tenants[t.ID] = t
+// IsOwn reports whether a payee has its account at a tenant.
+func (c Customers) IsOwn(ctx context.Context, tenantID string, payee contract.Party, currency string) (bool, error) {
+	if payee.FSP != "" {
+		return payee.FSP == tenantID || payee.FSP == c.SchemeNames[tenantID], nil
 	}
-	unknown := status.Error(codes.Unavailable, "the account system cannot say whether the payee is the tenant's own customer")
-	return func(ctx context.Context, tenantID string, payee contract.Party, currency string) (bool, error) {
-		t := tenants[tenantID]
-		if payee.FSP != "" {
-			return payee.FSP == t.ID || payee.FSP == fspIDOf(t), nil
-		}
-		found, err := findCustomer(ctx, h, tenantID, payee, currency)
-		if err != nil || found.Outcome != contract.Done && !found.IsRejected() {
-			return false, unknown
-		}
-		return found.Outcome == contract.Done, nil
+	found, err := c.find(ctx, tenantID, payee, currency)
+	if err != nil || found.Outcome != contract.Done && !found.IsRejected() {
+		return false, status.Error(codes.Unavailable, "the account system cannot say whether the payee is the tenant's own customer")
 	}
+	return found.Outcome == contract.Done, nil
 }
 
-// findCustomer looks a payee up at a tenant's account system. A global identifier names the same party at the scheme, so its account
+// find looks a payee up at a tenant's account system. A global identifier names the same party at the scheme, so its account
 // counts only if it can be paid. Any other one may be a stranger's there, so its account counts in any standing and currency.
-func findCustomer(ctx context.Context, h *Host, tenantID string, payee contract.Party, currency string) (lookup.Result, error) {
-	system, isHere := accountSystemOfTenant(h, tenantID)
+func (c Customers) find(ctx context.Context, tenantID string, payee contract.Party, currency string) (Result, error) {
+	system, isHere := c.System(tenantID)
 	switch {
 	case !isHere && partyid.IsGlobal(payee):
-		return lookup.AtTenant(ctx, h.Client, tenantID, tenantID, payee, currency)
+		return AtTenant(ctx, c.Engine, tenantID, tenantID, payee, currency)
 	case !isHere:
-		return lookup.AccountOf(ctx, h.Client, tenantID, payee)
+		return AccountOf(ctx, c.Engine, tenantID, payee)
 	}
 	ctx, cancel := context.WithTimeout(ctx, accountReadTimeout)
 	defer cancel()
@@ -66,17 +55,9 @@ func findCustomer(ctx context.Context, h *Host, tenantID string, payee contract.
 	_, rejected := outcome.Rejection()
 	switch {
 	case rejected, found && partyid.IsGlobal(payee) && amscall.Unusable(party, money.Currency(currency)) != nil:
-		return lookup.Result{Result: contract.Result{Outcome: contract.Rejected}}, nil
+		return Result{Result: contract.Result{Outcome: contract.Rejected}}, nil
 	case found:
-		return lookup.Result{Result: contract.Result{Outcome: contract.Done}}, nil
+		return Result{Result: contract.Result{Outcome: contract.Done}}, nil
 	}
-	return lookup.Result{}, outcome.Err()
-}
-
-func schemeNames(tenants []config.Tenant) map[string]string {
-	names := map[string]string{}
-	for _, t := range tenants {
-		names[t.ID] = fspIDOf(t)
-	}
-	return names
+	return Result{}, outcome.Err()
 }

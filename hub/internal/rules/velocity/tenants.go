@@ -5,36 +5,33 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
+	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/config"
-	"github.com/payhub/payhub/hub/internal/connect"
-	"github.com/payhub/payhub/hub/internal/execution/executor"
-	"github.com/payhub/payhub/hub/internal/rules/grant"
-	"github.com/payhub/payhub/hub/internal/rules/velocity"
 	"github.com/payhub/payhub/internal/payment"
 )
 
-// tenantLimits has the limits of the tenants that have any. It makes no call for the others.
-type tenantLimits map[string]velocity.Limits
+// TenantLimits has the limits of the tenants that have any. It makes no call for the others.
+type TenantLimits map[string]Limits
 
-func payerLimits(h *Host) (tenantLimits, error) {
-	byTenant := tenantLimits{}
-	for _, t := range h.Hub.Tenants {
+// ReadLimits validates the payerLimits of all tenants. retention is that of the engine's idempotency keys.
+func ReadLimits(engine *sdk.Client, tenants []config.Tenant, retention time.Duration) (TenantLimits, error) {
+	byTenant := TenantLimits{}
+	for _, t := range tenants {
 		if len(t.PayerLimits) == 0 {
 			continue
 		}
 		zone, err := time.LoadLocation(cmp.Or(t.Reconciliation.TimeZone, t.AccountSystem.TimeZone))
 		if err != nil {
-			return nil, connect.TenantFailure(t.ID, err)
+			return nil, fmt.Errorf("%s: %w", t.ID, err)
 		}
-		limits := velocity.Limits{Engine: h.Client, Zone: zone, Heads: &velocity.Heads{}}
+		limits := Limits{Engine: engine, Zone: zone, Heads: &Heads{}}
 		for i, written := range t.PayerLimits {
-			limit, err := payerLimit(written, h.Engine.Idempotency.Retention)
+			limit, err := payerLimit(written, retention)
 			if err != nil {
-				return nil, connect.TenantFailure(t.ID, fmt.Errorf("payerLimits: limit %d: %w", i+1, err))
+				return nil, fmt.Errorf("%s: payerLimits: limit %d: %w", t.ID, i+1, err)
 			}
 			limits.List = append(limits.List, limit)
 		}
@@ -43,7 +40,8 @@ func payerLimits(h *Host) (tenantLimits, error) {
 	return byTenant, nil
 }
 
-func (t tenantLimits) claim(ctx context.Context, p *payment.Payment, payer payment.Spender) (*payment.Rejection, error) {
+// Claim is [Limits.Claim] for the payer's tenant.
+func (t TenantLimits) Claim(ctx context.Context, p *payment.Payment, payer payment.Spender) (*payment.Rejection, error) {
 	limits, limited := t[p.Leg(payment.PayerLeg).Tenant]
 	if !limited {
 		return nil, nil
@@ -51,21 +49,18 @@ func (t tenantLimits) claim(ctx context.Context, p *payment.Payment, payer payme
 	return limits.Claim(ctx, p, payer)
 }
 
-// freeing makes each return that is booked free its payer's limits.
-func (t tenantLimits) freeing(book executor.BookReturn) executor.BookReturn {
-	return func(ctx context.Context, p *payment.Payment, r payment.Return) (_ payment.Booking, err error) {
-		r.Booking, err = book(ctx, p, r)
-		limits, limited := t[p.Leg(payment.PayerLeg).Tenant]
-		if err != nil || !limited || r.State != payment.ReturnBooked {
-			return r.Booking, err
-		}
-		return r.Booking, limits.Free(ctx, p, r)
+// Free is [Limits.Free] for the payer's tenant.
+func (t TenantLimits) Free(ctx context.Context, p *payment.Payment, r payment.Return) error {
+	limits, limited := t[p.Leg(payment.PayerLeg).Tenant]
+	if !limited {
+		return nil
 	}
+	return limits.Free(ctx, p, r)
 }
 
-func payerLimit(written config.PayerLimit, retention time.Duration) (limit velocity.Limit, err error) {
-	limit = velocity.Limit{Period: velocity.Period(written.Period), Count: written.Count, Attribute: written.Attribute, Value: written.Value}
-	length, known := velocity.Periods[limit.Period]
+func payerLimit(written config.PayerLimit, retention time.Duration) (limit Limit, err error) {
+	limit = Limit{Period: Period(written.Period), Count: written.Count, Attribute: written.Attribute, Value: written.Value}
+	length, known := Periods[limit.Period]
 	switch {
 	case !known:
 		return limit, errors.New("period must be hour, day, week or month")
@@ -83,24 +78,4 @@ func payerLimit(written config.PayerLimit, retention time.Duration) (limit veloc
 		limit.Currency, err = money.ParseCurrency(written.Currency)
 	}
 	return limit, err
-}
-
-// listedAttributes returns the lookup of [AccountAttributes] by a tenant's id.
-func listedAttributes(h *Host) func(tenant string) []string {
-	names := map[string][]string{}
-	for _, t := range h.Hub.Tenants {
-		names[t.ID] = AccountAttributes(t)
-	}
-	return func(tenant string) []string { return names[tenant] }
-}
-
-// AccountAttributes lists those that a tenant's hooks, limits and grants read.
-func AccountAttributes(t config.Tenant) []string {
-	names := slices.Concat(t.AccountAttributes, grant.Attributes(t))
-	for _, limit := range t.PayerLimits {
-		if limit.Attribute != "" {
-			names = append(names, limit.Attribute)
-		}
-	}
-	return names
 }
