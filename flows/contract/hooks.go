@@ -66,25 +66,7 @@ func DefaultFeeID(role string) string {
 	return FeeTariff
 }
 
-// Hooks are the bindings of one tenant.
-type Hooks struct {
-	Payer RoleHooks `json:"payer"`
-	Payee RoleHooks `json:"payee"`
-	// Flows are custom flows that run the hooks, by calling PaymentHooks or a built-in payment flow.
-	Flows []string `json:"flows"`
-}
-
-// RoleHooks are the bindings for the payments in which a tenant has one role.
-type RoleHooks struct {
-	Screening    Entries[Binding]     `json:"screening"`
-	Fees         Entries[FeesBinding] `json:"fees"`
-	Committed    Entries[Binding]     `json:"committed"`
-	Notification Entries[Binding]     `json:"notification"`
-	// FeeAccount is the account that fees are credited to, in the tenant's account system.
-	FeeAccount string `json:"feeAccount"`
-}
-
-// Entries are the bindings of one hook, in order.
+// Entries are a list that may be written as its only entry, such as the bindings of a hook.
 type Entries[T any] []T
 
 // UnmarshalYAML reads a list, or one entry without a list.
@@ -104,17 +86,6 @@ func (e *Entries[T]) UnmarshalYAML(decode func(any) error) error {
 type Binding struct {
 	Process  string `json:"process,omitempty"`
 	Decision string `json:"decision,omitempty"`
-}
-
-// FeesBinding is the [Binding] of a fees hook.
-type FeesBinding struct {
-	Process  string `json:"process,omitempty"`
-	Decision string `json:"decision,omitempty"`
-	// Refunds lets the hook charge a refund too.
-	Refunds bool `json:"refunds,omitempty"`
-	// ID names the fee's leg. Accounts replace the tenant's fee accounts, by currency.
-	ID       string            `json:"id,omitempty"`
-	Accounts map[string]string `json:"accounts,omitempty"`
 }
 
 // HookCall is one hook that a tenant has bound to a payment.

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 )
 
 func TestTheTenantOfInitHasTheRulesOfABareOne(t *testing.T) {
@@ -16,7 +17,7 @@ func TestTheTenantOfInitHasTheRulesOfABareOne(t *testing.T) {
 		t.Fatal(err)
 	}
 	written := loaded.Hub.Tenants[0]
-	facts := config.Tenant{ID: "a", AccountSystem: config.AccountSystem{URL: written.AccountSystem.URL}}
+	facts := tenant.Tenant{ID: "a", AccountSystem: tenant.AccountSystem{URL: written.AccountSystem.URL}}
 	facts.Reconciliation.TimeZone = "UTC"
 	if !reflect.DeepEqual(written, facts) {
 		t.Errorf("init writes %+v, and its facts alone give %+v", written, facts)

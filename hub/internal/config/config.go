@@ -1,6 +1,11 @@
 package config
 
-import "time"
+import (
+	"time"
+
+	"github.com/payhub/payhub/hub/internal/config/netconf"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
+)
 
 // Config is everything that can be set. Each field's koanf tag is its key in payhub.yaml.
 type Config struct {
@@ -74,9 +79,9 @@ type Shutdown struct {
 // Peer is the listener for other nodes, with the address they are told, empty means the bound one,
 // and the certificate they are shown.
 type Peer struct {
-	Listen    string       `koanf:"listen"`
-	Advertise string       `koanf:"advertise"`
-	Security  Certificates `koanf:"security"`
+	Listen    string               `koanf:"listen"`
+	Advertise string               `koanf:"advertise"`
+	Security  netconf.Certificates `koanf:"security"`
 	// EncryptedNetwork states that the network between the nodes is encrypted by other means.
 	EncryptedNetwork bool `koanf:"encryptedNetwork"`
 }
@@ -119,17 +124,6 @@ type Gossip struct {
 	Keys      []string `koanf:"keys"`
 	KeyFile   string   `koanf:"keyFile"`
 }
-
-// Certificates are three files: a certificate, its private key, and the certificates that sign
-// those of the other side. All are empty, or none.
-type Certificates struct {
-	Cert string `koanf:"cert" setting:"file"`
-	Key  string `koanf:"key" setting:"file"`
-	CA   string `koanf:"ca" setting:"file"`
-}
-
-// On tells whether any of the files is named.
-func (c Certificates) On() bool { return c != Certificates{} }
 
 // Backup says where backups go: a folder, or an s3:// address; empty means that there are none. One is
 // made at each Interval and kept for Retention; 0 means never, and for ever.
@@ -185,11 +179,11 @@ type Security struct {
 
 // Hub is the part of the configuration about the payment API.
 type Hub struct {
-	Tenants []Tenant `koanf:"tenants"`
-	Gateway string   `koanf:"gateway"`
+	Tenants []tenant.Tenant `koanf:"tenants"`
+	Gateway string          `koanf:"gateway"`
 	// Security is for calls of the gateway that Gateway names: CA alone verifies it, Cert and Key are shown to it.
-	Security Certificates     `koanf:"security"`
-	Peers    []map[string]any `koanf:"peers"`
+	Security netconf.Certificates `koanf:"security"`
+	Peers    []map[string]any     `koanf:"peers"`
 	// Key is the file of the key that requests to peers are signed with: the same one on every node of a cluster.
 	Key string `koanf:"key"`
 	// JobWait is how long payments that were taken may wait for workers before new ones are refused; 0 is any time.
@@ -225,7 +219,7 @@ type REST struct {
 	Hosts []string `koanf:"hosts"`
 	// Certificates are for hosts that want one, or whose own is of no public authority.
 	Certificates []HostCertificates `koanf:"certificates"`
-	Limits       Limits             `koanf:"limits"`
+	Limits       netconf.Limits     `koanf:"limits"`
 }
 
 // HostCertificates are the files for TLS with one host (PEM): Cert and Key are shown to it, CA verifies its own. Empty is none, and the system's.
@@ -234,13 +228,6 @@ type HostCertificates struct {
 	Cert string `koanf:"cert"`
 	Key  string `koanf:"key"`
 	CA   string `koanf:"ca"`
-}
-
-// Limits are those of one institution's calls at one host; 0 is none.
-type Limits struct {
-	PerSecond  int `koanf:"perSecond"`
-	Concurrent int `koanf:"concurrent"`
-	Failures   int `koanf:"failures"`
 }
 
 // Mail is the server that takes e-mails, host:port, with the sender and how it is known there.

@@ -10,6 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/spf13/pflag"
 
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/internal/platform/mask"
 )
 
@@ -51,7 +52,7 @@ func TestStandardValuesAreThoseOfTheSurface(t *testing.T) {
 			HTTP: REST{Hosts: []string{}, Certificates: []HostCertificates{}},
 		},
 		Hub: Hub{
-			Tenants: []Tenant{}, Peers: []map[string]any{}, JobWait: time.Second, MaxJobs: 32, StallTimeout: time.Hour,
+			Tenants: []tenant.Tenant{}, Peers: []map[string]any{}, JobWait: time.Second, MaxJobs: 32, StallTimeout: time.Hour,
 		},
 		Operations: Operations{
 			Store: "sqlite", Source: "engine", Operators: []string{}, FourEyes: AllApprovals(), ApprovalTime: 24 * time.Hour,

@@ -6,6 +6,8 @@ import (
 	"net"
 	"net/url"
 	"strconv"
+
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 )
 
 // AnyName in scheme.security.names states that the CA signs no certificates but the switch's.
@@ -43,7 +45,7 @@ func (l *Loaded) isSimulated(address string) bool {
 	return l.simulators && (address == "" || err == nil && isLoopback(u.Hostname()))
 }
 
-func (l *Loaded) checkSchemeKeys(t Tenant) (wrong []error) {
+func (l *Loaded) checkSchemeKeys(t tenant.Tenant) (wrong []error) {
 	const otherwise = ", or unsigned: true if the scheme does not sign"
 	m := t.Mojaloop
 	if t.Scheme != "mojaloop" || m.Unsigned || m.Hub == "" || l.isSimulated(m.Hub) { // Only a simulated scheme is valid without a hub.

@@ -7,6 +7,8 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 )
 
 // leaf is one value of a document.
@@ -16,7 +18,7 @@ type leaf struct {
 }
 
 // tenantEntry is the declaration of a document's entries.
-var tenantEntry = declaration{of: reflect.TypeFor[Tenant]()}
+var tenantEntry = declaration{of: reflect.TypeFor[tenant.Tenant]()}
 
 // leaves returns every value by its path, such as greenbank.rails.acme.url.
 func (d Document) leaves(kinds Kinds) map[string]leaf { return leavesOf([]any(d), kinds, byIDKey) }

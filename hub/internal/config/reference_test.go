@@ -108,11 +108,11 @@ func code(text string) string {
 
 func cell(text string) string { return strings.ReplaceAll(text, "|", "\\|") }
 
-// structs are the package's types with the comments of their fields.
+// structs are the types of the packages below this one, with the comments of their fields.
 func structs(t *testing.T) map[string]*ast.StructType {
 	t.Helper()
 	found := map[string]*ast.StructType{}
-	files, err := filepath.Glob("*.go")
+	files, err := filepath.Glob("*/*.go")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -143,7 +143,10 @@ type row struct {
 func fields(rows []row, all map[string]*ast.StructType, name, prefix string) []row {
 	for _, f := range all[name].Fields.List {
 		key := prefix + reflect.StructTag(strings.Trim(f.Tag.Value, "`")).Get("koanf")
-		if strings.HasSuffix(key, ",squash") { // Its keys are listed elsewhere.
+		if strings.HasSuffix(key, ",squash") {
+			if embedded, isOfOtherPackage := f.Type.(*ast.SelectorExpr); isOfOtherPackage { // The keys of any other are listed elsewhere.
+				rows = fields(rows, all, embedded.Sel.Name, prefix)
+			}
 			continue
 		}
 		if f.Doc != nil {
@@ -151,11 +154,18 @@ func fields(rows []row, all map[string]*ast.StructType, name, prefix string) []r
 		}
 		last := &rows[len(rows)-1]
 		last.keys = append(last.keys, key)
-		if of, ok := f.Type.(*ast.Ident); ok && all[of.Name] != nil {
-			rows = fields(rows, all, of.Name, key+".")
+		of := f.Type
+		switch list := of.(type) {
+		case *ast.ArrayType:
+			of, key = list.Elt, key+"[]"
+		case *ast.IndexExpr: // contract.Entries
+			of, key = list.Index, key+"[]"
 		}
-		if list, ok := f.Type.(*ast.ArrayType); ok && all[fmt.Sprint(list.Elt)] != nil {
-			rows = fields(rows, all, fmt.Sprint(list.Elt), key+"[].")
+		if qualified, ok := of.(*ast.SelectorExpr); ok {
+			of = qualified.Sel
+		}
+		if name := fmt.Sprint(of); all[name] != nil {
+			rows = fields(rows, all, name, key+".")
 		}
 	}
 	return rows

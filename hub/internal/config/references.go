@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/connectors/sdk/secret"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 )
 
 // takesSecret reports whether a secret belongs in a field. The code that reads any other field may quote its value, whole or in part.
@@ -62,7 +63,7 @@ func (d Document) WithoutQuotableSecrets(kinds Kinds, resolve func(string) strin
 		}
 		return v
 	}
-	copied := walk([]any(d), declaration{of: reflect.TypeFor[Tenant]()}).([]any)
+	copied := walk([]any(d), declaration{of: reflect.TypeFor[tenant.Tenant]()}).([]any)
 	slices.Sort(replaced)
 	return copied, slices.Compact(replaced)
 }

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk/secret"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 )
 
 // The values of the struct tag `setting`, which declares what a field of a tenant's settings holds. A tag covers all fields below it
@@ -51,9 +52,9 @@ func (k Kinds) member(parent declaration, object map[string]any, key string) dec
 	kind, _ := object["kind"].(string)
 	switch {
 	case kind == "" || key == "kind":
-	case parent.of == reflect.TypeFor[Rail]() && kind != "http" && !isCommonRailKey(key):
+	case parent.of == reflect.TypeFor[tenant.Rail]() && kind != "http" && !isCommonRailKey(key):
 		parent = declaration{of: k.Rails[kind]}
-	case parent.of == reflect.TypeFor[AccountSystem]() && !slices.Contains(builtInAccountSystems, kind):
+	case parent.of == reflect.TypeFor[tenant.AccountSystem]() && !slices.Contains(tenant.BuiltInSystems, kind):
 		parent = declaration{of: k.AccountSystems[kind]}
 	}
 	member := parent.field(key)

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/goccy/go-yaml"
+
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 )
 
 // Shown is one setting as `payhub config show` prints it.
@@ -71,7 +73,7 @@ var secretName = regexp.MustCompile(`(?i)(passw|secret|token|credential|key)`)
 var notSecret = regexp.MustCompile(`^(publicKey|signKey|verifyKeys|tokenUrl|collectionKeys)$`)
 
 // builtInKinds are the account systems and exporters whose secrets secretName finds.
-var builtInKinds = append([]string{"elasticsearch", "file", "kafka", "kafka-events"}, builtInAccountSystems...)
+var builtInKinds = append([]string{"elasticsearch", "file", "kafka", "kafka-events"}, tenant.BuiltInSystems...)
 
 // masked copies a value with the secrets in it covered: fields with a secret's name and
 // passwords in addresses.

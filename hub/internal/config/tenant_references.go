@@ -2,6 +2,8 @@ package config
 
 import (
 	"slices"
+
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 )
 
 // validateRoleTenants rejects a role that is limited to a tenant which does not exist. A gateway without tenants cannot tell.
@@ -20,9 +22,4 @@ func (l *Loaded) validateRoleTenants(refuse func(key, format string, args ...any
 }
 
 // TenantIDs lists the tenants in the order of the configuration.
-func (c *Config) TenantIDs() (ids []string) {
-	for _, t := range c.Hub.Tenants {
-		ids = append(ids, t.ID)
-	}
-	return ids
-}
+func (c *Config) TenantIDs() []string { return tenant.IDs(c.Hub.Tenants) }

@@ -187,7 +187,7 @@ func (l *Loaded) validateChoices(refuse func(key, format string, args ...any)) {
 	}
 	l.validateTenants(refuse)
 	l.validateRoleTenants(refuse)
-	l.validateRails(refuse)
+	l.validateCallbackURL(refuse)
 	l.validateConnectors(refuse)
 }
 

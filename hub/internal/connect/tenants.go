@@ -2,12 +2,12 @@
 package connect
 
 import (
-	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/internal/platform/failure"
 )
 
 // PerTenant opens a client for each tenant and returns their lookup. T is an interface, and open returns nil for a tenant without one.
-func PerTenant[T any](tenants []config.Tenant, open func(config.Tenant) (T, error)) (func(tenant string) (T, bool), error) {
+func PerTenant[T any](tenants []tenant.Tenant, open func(tenant.Tenant) (T, error)) (func(tenant string) (T, bool), error) {
 	clients := map[string]T{}
 	for _, t := range tenants {
 		client, err := open(t)

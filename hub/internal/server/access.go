@@ -11,7 +11,7 @@ import (
 	"github.com/payhub/payhub/engine/gateway"
 	"github.com/payhub/payhub/engine/gatewaypb"
 	"github.com/payhub/payhub/hub/internal/clients/direct"
-	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/netconf"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/operators/action/admin"
 	"github.com/payhub/payhub/hub/internal/operators/backoffice"
@@ -33,7 +33,7 @@ func openAccess(n *node, certificates *certificate.Source) (*access.Control, err
 		if issuer, err := url.Parse(s.OIDC.Issuer); err == nil { // the guard reports a wrong one
 			host = issuer.Hostname()
 		}
-		security, err := clientTLS(n, "identity provider", host, config.Certificates{CA: s.OIDC.CA})
+		security, err := clientTLS(n, "identity provider", host, netconf.Certificates{CA: s.OIDC.CA})
 		if err != nil {
 			return nil, fmt.Errorf("gateway.security.oidc.ca: %w", err)
 		}

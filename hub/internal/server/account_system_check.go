@@ -24,7 +24,7 @@ type Finding = fineract.Finding
 // CheckAccountSystem reads a tenant's account systems and reports what would make payments fail. Of a kind other than fineract it checks
 // only that it responds.
 func CheckAccountSystem(ctx context.Context, loaded *config.Loaded, id string) (findings []Finding, err error) {
-	ids := tenantIDs(loaded.Hub.Tenants)
+	ids := tenant.IDs(loaded.Hub.Tenants)
 	i := slices.Index(ids, id)
 	if i < 0 {
 		return nil, failure.Usage("ams check", fmt.Sprintf("the configuration has no tenant %q", id),
@@ -45,7 +45,7 @@ func CheckAccountSystem(ctx context.Context, loaded *config.Loaded, id string) (
 	}
 	for _, s := range t.AccountSystems {
 		// The fee and suspense accounts are at the default system, so they are left out.
-		found, err := checkSystem(ctx, h.node, config.Tenant{ID: t.ID, Rails: t.Rails}.With(s))
+		found, err := checkSystem(ctx, h.node, tenant.Tenant{ID: t.ID, Rails: t.Rails}.With(s))
 		if err != nil {
 			return nil, failure.Usage("configuration", "hub.tenants: "+id+": accountSystems: "+s.ID+": "+err.Error(), "")
 		}
@@ -57,14 +57,14 @@ func CheckAccountSystem(ctx context.Context, loaded *config.Loaded, id string) (
 	return findings, nil
 }
 
-func checkSystem(ctx context.Context, n *node, t config.Tenant) ([]Finding, error) {
+func checkSystem(ctx context.Context, n *node, t tenant.Tenant) ([]Finding, error) {
 	if t.AccountSystem.Kind == "fineract" {
 		return checkFineract(ctx, n, t)
 	}
 	return checkHealth(ctx, n, t)
 }
 
-func checkHealth(ctx context.Context, n *node, t config.Tenant) ([]Finding, error) {
+func checkHealth(ctx context.Context, n *node, t tenant.Tenant) ([]Finding, error) {
 	system, err := openAccountSystem(n, t, guard.NewMemory(), nil)
 	if err != nil {
 		return nil, err
@@ -78,12 +78,12 @@ func checkHealth(ctx context.Context, n *node, t config.Tenant) ([]Finding, erro
 	return []Finding{{Subject: "health", Severity: fineract.OK, Found: "the account system responds"}}, nil
 }
 
-func checkFineract(ctx context.Context, n *node, t config.Tenant) ([]Finding, error) {
+func checkFineract(ctx context.Context, n *node, t tenant.Tenant) ([]Finding, error) {
 	settings, err := accountSystemSettings(n, t)
 	if err != nil {
 		return nil, err
 	}
-	a, err := decode[config.AccountSystem](settings)
+	a, err := decode[tenant.AccountSystem](settings)
 	if err != nil {
 		return nil, err
 	}
@@ -104,7 +104,7 @@ func checkFineract(ctx context.Context, n *node, t config.Tenant) ([]Finding, er
 	slices.Sort(accounts)
 	ofAccounts, err := fineract.CheckLedgerAccounts(ctx, options, slices.Compact(accounts))
 	findings = append(findings, ofAccounts...)
-	known := append(tenantIDs(n.Hub.Tenants), fineract.Default, fineract.Internal, string(tenant.SchemeMojaloop), "mpesa", "gsma")
+	known := append(tenant.IDs(n.Hub.Tenants), fineract.Default, fineract.Internal, string(tenant.SchemeMojaloop), "mpesa", "gsma")
 	for _, r := range t.Rails {
 		known = append(known, r.ID)
 	}

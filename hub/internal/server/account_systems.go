@@ -19,6 +19,8 @@ import (
 	"github.com/payhub/payhub/adapters/ams/ledger"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/netconf"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/connect"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/platform/failure"
@@ -57,7 +59,7 @@ func openLedgers(ctx context.Context, n *node) (map[string]*ledger.Ledger, error
 }
 
 // startLedger opens a tenant's ledger. If its server is down, the node starts without it: other tenants and the quorum need the node.
-func startLedger(ctx context.Context, n *node, t config.Tenant) (*ledger.Ledger, error) {
+func startLedger(ctx context.Context, n *node, t tenant.Tenant) (*ledger.Ledger, error) {
 	path, hint := t.AccountSystem.URL, "check that the database of accountSystem.url exists, and its schema"
 	if path == "" {
 		path, hint = ledgerFile(n.Loaded, t.ID), "restore ledger-"+t.ID+".db from its backup: it is the only copy of these books"
@@ -85,10 +87,10 @@ func startLedger(ctx context.Context, n *node, t config.Tenant) (*ledger.Ledger,
 	return books, nil
 }
 
-func ledgerOwner(t config.Tenant) string { return cmp.Or(t.AccountSystem.LedgerOwner, t.ID) }
+func ledgerOwner(t tenant.Tenant) string { return cmp.Or(t.AccountSystem.LedgerOwner, t.ID) }
 
 // awaitLedger finishes the start of a ledger that was down.
-func awaitLedger(ctx context.Context, n *node, t config.Tenant, books *ledger.Ledger) {
+func awaitLedger(ctx context.Context, n *node, t tenant.Tenant, books *ledger.Ledger) {
 	const attemptsPerLogLine = 60
 	for attempt := 1; retry.Sleep(ctx, time.Second); attempt++ {
 		err := books.Health(ctx)
@@ -105,7 +107,7 @@ func awaitLedger(ctx context.Context, n *node, t config.Tenant, books *ledger.Le
 	}
 }
 
-func seedLedger(ctx context.Context, n *node, t config.Tenant, books *ledger.Ledger) error {
+func seedLedger(ctx context.Context, n *node, t tenant.Tenant, books *ledger.Ledger) error {
 	if !n.dev {
 		return nil
 	}
@@ -136,7 +138,7 @@ type systemsByTenant = func(tenant string) (ams.System, bool)
 // openAccountSystems opens the account systems of all tenants, in dev with fault injection.
 func openAccountSystems(h *Host) (systemsByTenant, error) {
 	open := openSharedSystem(h)
-	return connect.PerTenant(h.Hub.Tenants, func(t config.Tenant) (ams.System, error) {
+	return connect.PerTenant(h.Hub.Tenants, func(t tenant.Tenant) (ams.System, error) {
 		system, err := open(t)
 		if err != nil {
 			return nil, fmt.Errorf("accountSystem: %w", err)
@@ -162,7 +164,7 @@ func reachableSystem(h *Host, tenant string) (ams.System, error) {
 }
 
 // openAccountSystem opens the account system of a tenant. books is its ledger, if it has one.
-func openAccountSystem(n *node, t config.Tenant, notes guard.Notes, books *ledger.Ledger) (ams.System, error) {
+func openAccountSystem(n *node, t tenant.Tenant, notes guard.Notes, books *ledger.Ledger) (ams.System, error) {
 	settings, err := accountSystemSettings(n, t)
 	if err != nil {
 		return nil, err
@@ -172,7 +174,7 @@ func openAccountSystem(n *node, t config.Tenant, notes guard.Notes, books *ledge
 }
 
 // accountSystemSettings returns the settings of a tenant's account system with their secrets resolved.
-func accountSystemSettings(n *node, t config.Tenant) (map[string]any, error) {
+func accountSystemSettings(n *node, t tenant.Tenant) (map[string]any, error) {
 	settings, err := n.AccountSystemSettings(t)
 	if err != nil {
 		return nil, err
@@ -207,9 +209,9 @@ type Tenant struct {
 func AccountSystemKinds() []string { return accountSystemKinds.names() }
 
 // openLedger returns what openLedgers has opened.
-func openLedger(t Tenant, _ config.AccountSystem) (ams.System, error) { return t.books, nil }
+func openLedger(t Tenant, _ tenant.AccountSystem) (ams.System, error) { return t.books, nil }
 
-func openFineract(t Tenant, a config.AccountSystem) (ams.System, error) {
+func openFineract(t Tenant, a tenant.AccountSystem) (ams.System, error) {
 	options, err := fineractOptions(t, a)
 	if err != nil {
 		return nil, err
@@ -217,7 +219,7 @@ func openFineract(t Tenant, a config.AccountSystem) (ams.System, error) {
 	return fineract.New(options)
 }
 
-func fineractOptions(t Tenant, a config.AccountSystem) (fineract.Options, error) {
+func fineractOptions(t Tenant, a tenant.AccountSystem) (fineract.Options, error) {
 	zone, err := time.LoadLocation(a.TimeZone)
 	if err != nil {
 		return fineract.Options{}, fmt.Errorf("timeZone: %w (name one such as Africa/Nairobi)", err)
@@ -230,14 +232,14 @@ func fineractOptions(t Tenant, a config.AccountSystem) (fineract.Options, error)
 	}, nil
 }
 
-func openBlnk(t Tenant, a config.AccountSystem) (ams.System, error) {
+func openBlnk(t Tenant, a tenant.AccountSystem) (ams.System, error) {
 	return blnk.New(blnk.Options{
 		URL: a.URL, Key: a.Password, Precision: int64(a.Precision), Notes: t.Notes, HTTP: t.node.limitedClient(t.ID, a.Limits, nil),
 		Timeout: a.Timeout,
 	})
 }
 
-func openHTTPAdapter(t Tenant, a config.AccountSystem) (ams.System, error) {
+func openHTTPAdapter(t Tenant, a tenant.AccountSystem) (ams.System, error) {
 	if a.User != "" || a.Password != "" {
 		return nil, errors.New("the kind http has no user and password: use tls or oauth")
 	}
@@ -257,22 +259,22 @@ func openHTTPAdapter(t Tenant, a config.AccountSystem) (ams.System, error) {
 }
 
 // adapterClients returns the clients of an HTTP adapter and, if it has one, of its token endpoint. use names the certificate in metrics.
-func adapterClients(n *node, tenant, use string, a config.AccountSystem) (client, tokenClient *http.Client, err error) {
+func adapterClients(n *node, tenant, use string, a tenant.AccountSystem) (client, tokenClient *http.Client, err error) {
 	switch {
-	case a.OAuth != (config.OAuth{}) && (a.OAuth.TokenURL == "" || a.OAuth.ClientID == ""):
+	case a.OAuth != (netconf.OAuth{}) && (a.OAuth.TokenURL == "" || a.OAuth.ClientID == ""):
 		return nil, nil, errors.New("oauth needs tokenUrl and clientId")
 	case a.TLS.On() && !strings.HasPrefix(a.URL, "https://"):
 		return nil, nil, errors.New("tls is set, so url must begin with https://")
 	}
 	client, err = adapterClient(n, tenant, use, a.URL, a.TLS, a.Limits)
 	if err == nil && a.OAuth.TokenURL != "" {
-		tokenClient, err = adapterClient(n, tenant, use, a.OAuth.TokenURL, a.TLS, config.Limits{})
+		tokenClient, err = adapterClient(n, tenant, use, a.OAuth.TokenURL, a.TLS, netconf.Limits{})
 	}
 	return client, tokenClient, err
 }
 
 // adapterClient returns a client for one address, whose connections close with the node.
-func adapterClient(n *node, tenant, use, address string, files config.Certificates, limits config.Limits) (*http.Client, error) {
+func adapterClient(n *node, tenant, use, address string, files netconf.Certificates, limits netconf.Limits) (*http.Client, error) {
 	parsed, err := url.Parse(address)
 	if err != nil || parsed.Host == "" {
 		return nil, errors.New("url and oauth.tokenUrl must be addresses such as https://bank.example/payhub") // not quoted: it may hold a password
@@ -285,7 +287,7 @@ func adapterClient(n *node, tenant, use, address string, files config.Certificat
 }
 
 // clientCredentials returns nil without a token URL.
-func clientCredentials(a config.AccountSystem) *clientcredentials.Config {
+func clientCredentials(a tenant.AccountSystem) *clientcredentials.Config {
 	if a.OAuth.TokenURL == "" {
 		return nil
 	}

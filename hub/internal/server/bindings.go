@@ -14,7 +14,6 @@ import (
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/authoring/moneytask"
-	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/internal/records/deployed"
@@ -62,7 +61,7 @@ func watchBindings(h *Host, tenants *tenant.Directory, store *ops.Store) *bindin
 // logFlows shows the flow that each tenant pays with, which the configuration does not name for a tenant that binds none.
 func (b *bindings) logFlows() {
 	for _, t := range b.tenants.All() {
-		b.node.log.Info("payment flow", "tenant", t.ID, "flow", t.Flow)
+		b.node.log.Info("payment flow", "tenant", t.ID, "flow", t.Flow())
 	}
 }
 
@@ -97,10 +96,10 @@ func (b *bindings) audit(t tenant.Tenant, when string) {
 	for _, call := range t.AllHooks() {
 		bound = append(bound, call.Role+"."+call.Hook+"="+call.Process+call.Decision)
 	}
-	for _, id := range slices.Sorted(maps.Keys(t.Pins)) {
-		bound = append(bound, "pin="+id+":"+t.Pins[id])
+	for _, id := range slices.Sorted(maps.Keys(t.Pins())) {
+		bound = append(bound, "pin="+id+":"+t.Pins()[id])
 	}
-	b.access.Guard.Trail.RecordChange("", "bindings of "+t.ID+" "+when, guard.Effect{Changes: append(bound, "flow="+t.Flow)})
+	b.access.Guard.Trail.RecordChange("", "bindings of "+t.ID+" "+when, guard.Effect{Changes: append(bound, "flow="+t.Flow())})
 }
 
 // rebind reads the bindings again, and uses them if they pass a check.
@@ -113,11 +112,6 @@ func rebind(n *node, tenants *tenant.Directory, check func(context.Context, *ten
 	next, err := tenantsOf(n, loaded.Hub.Tenants)
 	if err != nil {
 		return nil, err
-	}
-	for _, t := range loaded.Hub.Tenants {
-		if slices.ContainsFunc(n.Hub.Tenants, func(old config.Tenant) bool { return old.ID == t.ID && usesPheeFlows(old) != usesPheeFlows(t) }) {
-			return nil, fmt.Errorf("tenant %q: a change between the built-in flows and those of Payment Hub EE needs a restart", t.ID)
-		}
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), hookCheckTimeout)
 	defer cancel()
@@ -155,16 +149,16 @@ func (b *bindings) warnings() (list []string) {
 	defer cancel()
 	for _, t := range b.tenants.All() {
 		list = append(list, b.obstacles(ctx, t)...)
-		for _, purpose := range t.Bound {
+		for _, purpose := range t.BoundPurposes() {
 			id, _ := t.FlowFor(purpose)
 			// An id with a placeholder is completed by each request.
 			if _, builtIn := flows.Find(id); !builtIn && id != "" && !strings.Contains(id, "{") && b.missing(ctx, contract.Binding{Process: id}) {
 				list = append(list, fmt.Sprintf("the flow %q is not deployed, and tenant %q binds it in flows.%s", id, t.ID, purpose))
 			}
 		}
-		for _, id := range slices.Sorted(maps.Keys(t.Pins)) {
-			if b.lacksVersion(ctx, id, t.Pins[id]) {
-				list = append(list, fmt.Sprintf("the flow %s has no version or tag %s, which tenant %q pins", id, t.Pins[id], t.ID))
+		for _, id := range slices.Sorted(maps.Keys(t.Pins())) {
+			if b.lacksVersion(ctx, id, t.Pins()[id]) {
+				list = append(list, fmt.Sprintf("the flow %s has no version or tag %s, which tenant %q pins", id, t.Pins()[id], t.ID))
 			}
 		}
 		for _, call := range t.AllHooks() {
@@ -172,8 +166,8 @@ func (b *bindings) warnings() (list []string) {
 				list = append(list, hooks.NotDeployed(call))
 			}
 			mustPass := call.Role == contract.RolePayer && call.IsCheck()
-			if mustPass && !hooks.RunsHooks(t.Flow, t) && b.lacksMoneyTasks(ctx, t.Flow) {
-				list = append(list, fmt.Sprintf("the flow %q does not run the %s hook of tenant %q, so its payments are rejected: see hooks.flows", t.Flow, call.Hook, t.ID))
+			if mustPass && !hooks.RunsHooks(t.Flow(), t) && b.lacksMoneyTasks(ctx, t.Flow()) {
+				list = append(list, fmt.Sprintf("the flow %q does not run the %s hook of tenant %q, so its payments are rejected: see hooks.flows", t.Flow(), call.Hook, t.ID))
 			}
 		}
 	}
@@ -261,28 +255,4 @@ func (b *bindings) deployed(ctx context.Context, id string) *bpmn.Process {
 		}
 	}
 	return nil
-}
-
-// hooksOf converts a tenant's hooks.
-func hooksOf(t config.Tenant) (contract.Hooks, error) {
-	bindings := func(entries []config.Binding) (all []contract.Binding) {
-		for _, entry := range entries {
-			all = append(all, contract.Binding(entry))
-		}
-		return all
-	}
-	role := func(h config.RoleHooks) contract.RoleHooks {
-		bound := contract.RoleHooks{
-			Screening: bindings(h.Screening), Committed: bindings(h.Committed), Notification: bindings(h.Notification), FeeAccount: h.FeeAccount,
-		}
-		for _, entry := range h.Fees {
-			bound.Fees = append(bound.Fees, contract.FeesBinding(entry))
-		}
-		return bound
-	}
-	h := contract.Hooks{Payer: role(t.Hooks.Payer), Payee: role(t.Hooks.Payee), Flows: t.Hooks.Flows}
-	if usesPheeFlows(t) && len(tenant.Tenant{Hooks: h}.BoundHooks(contract.RolePayee)) > 0 {
-		return h, errors.New("hooks.payee needs the built-in Mojaloop flows, but Payment Hub EE's flows receive its transfers (see mojaloop.flows)")
-	}
-	return h, nil
 }

@@ -6,6 +6,7 @@ import (
 	"github.com/payhub/payhub/exporter/file"
 	"github.com/payhub/payhub/exporter/kafka"
 	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 )
 
 // Every binary has these parts.
@@ -44,6 +45,6 @@ func at[C any](keys string, read func(*config.Config) C) Settings[C] {
 }
 
 // inTenants is for a scheme that each tenant configures.
-func inTenants(key string) Settings[[]config.Tenant] {
-	return at("a tenant's "+key, func(c *config.Config) []config.Tenant { return c.Hub.Tenants })
+func inTenants(key string) Settings[[]tenant.Tenant] {
+	return at("a tenant's "+key, func(c *config.Config) []tenant.Tenant { return c.Hub.Tenants })
 }

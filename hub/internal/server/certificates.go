@@ -4,14 +4,14 @@ import (
 	"crypto/tls"
 	"time"
 
-	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/netconf"
 	"github.com/payhub/payhub/hub/internal/server/telemetry"
 	"github.com/payhub/payhub/internal/platform/certificate"
 	"github.com/payhub/payhub/internal/platform/failure"
 )
 
 // watchCertificates reads PEM files, and reloads them when they are replaced, until the node stops.
-func watchCertificates(n *node, files config.Certificates) (*certificate.Source, error) {
+func watchCertificates(n *node, files netconf.Certificates) (*certificate.Source, error) {
 	source, err := certificate.Open(files.Cert, files.Key, files.CA, n.log)
 	if err == nil {
 		n.onClose(source.Close)
@@ -20,7 +20,7 @@ func watchCertificates(n *node, files config.Certificates) (*certificate.Source,
 }
 
 // openCertificates watches the files of the setting KEY.security until the node stops.
-func openCertificates(n *node, key string, files config.Certificates) (*certificate.Source, error) {
+func openCertificates(n *node, key string, files netconf.Certificates) (*certificate.Source, error) {
 	return keep(n, key+".security", func(p process) (*certificate.Source, error) {
 		source, err := watchCertificates(p.node, files)
 		if err != nil {
@@ -33,8 +33,8 @@ func openCertificates(n *node, key string, files config.Certificates) (*certific
 
 // clientTLS configures calls to a host that requires a client certificate or has a private CA. Without files it returns nil, the
 // system's default. use labels the certificate's metric.
-func clientTLS(n *node, use, host string, files config.Certificates) (*tls.Config, error) {
-	if files == (config.Certificates{}) {
+func clientTLS(n *node, use, host string, files netconf.Certificates) (*tls.Config, error) {
+	if files == (netconf.Certificates{}) {
 		return nil, nil
 	}
 	source, err := watchCertificates(n, files)

@@ -14,6 +14,7 @@ import (
 
 	"github.com/payhub/payhub/adapters/ams/guard"
 	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/netconf"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/internal/platform/failure"
 	"github.com/payhub/payhub/internal/platform/mask"
@@ -78,7 +79,7 @@ func checkNode(ctx context.Context, h *Host, note func(key string, err error), w
 		}
 		_, err := os.Stat(cmp.Or(cert, ca, ".")) // the certificate package does not wrap the error of a missing file
 		if err == nil {
-			_, err = clientTLS(n, key, "", config.Certificates{Cert: cert, Key: private, CA: ca})
+			_, err = clientTLS(n, key, "", netconf.Certificates{Cert: cert, Key: private, CA: ca})
 		}
 		note(key+".security: ", err)
 	}
@@ -166,7 +167,7 @@ func checkSignKey(file string) error {
 	return err
 }
 
-func checkParticipant(n *node, t config.Tenant) error {
+func checkParticipant(n *node, t tenant.Tenant) error {
 	if t.Mojaloop.Secret == "" && !n.Clustered() {
 		t.Mojaloop.Secret = fmt.Sprintf("%032d", 0) // a start would create the file of one
 	}

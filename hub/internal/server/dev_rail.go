@@ -8,7 +8,7 @@ import (
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/ledger"
 	"github.com/payhub/payhub/flows/contract/money"
-	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 )
 
 // What payhub dev gives its paying tenant, so that payouts, collections and incoming payments work at once.
@@ -23,20 +23,20 @@ const (
 )
 
 // hasDevRail reports whether a tenant gets the simulated rail. Books outside the data folder may be real, so they get none.
-func hasDevRail(n *node, t config.Tenant) bool {
+func hasDevRail(n *node, t tenant.Tenant) bool {
 	isLedger := t.AccountSystem.Kind == "" || t.AccountSystem.Kind == "ledger"
 	return n.dev && t.ID == devRailTenant && isLedger && t.AccountSystem.URL == ""
 }
 
 // addDevRail adds the simulated rail and its accounts to the tenants. What the configuration sets stays as it is.
-func addDevRail(n *node, tenants []config.Tenant) {
-	i := slices.IndexFunc(tenants, func(t config.Tenant) bool { return hasDevRail(n, t) })
+func addDevRail(n *node, tenants []tenant.Tenant) {
+	i := slices.IndexFunc(tenants, func(t tenant.Tenant) bool { return hasDevRail(n, t) })
 	if i < 0 {
 		return
 	}
 	t := &tenants[i]
-	if !slices.Contains(railIDs(*t), devRail) && !slices.Contains(tenantIDs(tenants), devRail) {
-		r := config.Rail{ID: devRail, Kind: simulatedKind}
+	if !slices.Contains(t.RailIDs(), devRail) && !slices.Contains(tenant.IDs(tenants), devRail) {
+		r := tenant.Rail{ID: devRail, Kind: simulatedKind}
 		if n.Gateway.Security.Mode == "none" { // the key is in the docs
 			r.IncomingKeys = []string{"dev"}
 		}
@@ -51,7 +51,7 @@ func addDevRail(n *node, tenants []config.Tenant) {
 }
 
 // seedDevRail opens the accounts that go with the simulated rail.
-func seedDevRail(ctx context.Context, n *node, t config.Tenant, books *ledger.Ledger) error {
+func seedDevRail(ctx context.Context, n *node, t tenant.Tenant, books *ledger.Ledger) error {
 	if !hasDevRail(n, t) {
 		return nil
 	}

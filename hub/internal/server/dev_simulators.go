@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/dev/simulator"
 	"github.com/payhub/payhub/internal/platform/failure"
@@ -16,7 +15,7 @@ import (
 // simulateScheme runs a Mojaloop scheme for the tenants without mojaloop.hub, which only dev allows. It sets that key, so it must run
 // before any part that reads it.
 func simulateScheme(n *node, l *listeners) error {
-	var joining []*config.Tenant
+	var joining []*tenant.Tenant
 	for i, t := range n.Hub.Tenants {
 		if t.Scheme == tenant.SchemeMojaloop && t.Mojaloop.Hub == "" {
 			joining = append(joining, &n.Hub.Tenants[i])
@@ -47,7 +46,7 @@ func simulateScheme(n *node, l *listeners) error {
 }
 
 // schemeSetup registers tenants as participants at an address, with the parties of their seeded accounts.
-func schemeSetup(tenants []*config.Tenant, address string) (setup simhub.Setup) {
+func schemeSetup(tenants []*tenant.Tenant, address string) (setup simhub.Setup) {
 	for _, t := range tenants {
 		fsp := cmp.Or(t.Mojaloop.FSPID, t.ID)
 		setup.Participants = append(setup.Participants, simhub.Participant{FSPID: fsp, URL: "http://" + address + "/fspiop/" + t.ID})
@@ -59,13 +58,13 @@ func schemeSetup(tenants []*config.Tenant, address string) (setup simhub.Setup) 
 }
 
 // rejoinScheme gives applied tenants the address of the simulated scheme, whose participants are fixed at the start.
-func rejoinScheme(p process, tenants []config.Tenant) error {
+func rejoinScheme(p process, tenants []tenant.Tenant) error {
 	address := "http://" + p.listeners.address(listenMojaloop)
 	for i, t := range tenants {
 		if t.Scheme != tenant.SchemeMojaloop || t.Mojaloop.Hub != "" {
 			continue
 		}
-		if !slices.ContainsFunc(p.Hub.Tenants, func(first config.Tenant) bool { return first.ID == t.ID && first.Mojaloop.Hub == address }) {
+		if !slices.ContainsFunc(p.Hub.Tenants, func(first tenant.Tenant) bool { return first.ID == t.ID && first.Mojaloop.Hub == address }) {
 			return fmt.Errorf("tenant %q can join the simulated scheme only through the configuration that payhub dev starts with", t.ID)
 		}
 		tenants[i].Mojaloop.Hub = address

@@ -8,7 +8,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk/secret"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/connect"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
 	resolver "github.com/payhub/payhub/hub/internal/rules/directory"
@@ -28,7 +28,7 @@ func openDirectories(h *Host) (resolver.Set, error) {
 	return all, nil
 }
 
-func openDirectory(h *Host, tenantID string, c config.Directory) (d resolver.Directory, err error) {
+func openDirectory(h *Host, tenantID string, c tenant.Beneficiaries) (d resolver.Directory, err error) {
 	d = resolver.Directory{Programs: map[string]resolver.Program{}, BeneficiaryTypes: c.BeneficiaryTypes}
 	for _, p := range c.Programs {
 		if _, twice := d.Programs[p.ID]; twice {
@@ -54,13 +54,13 @@ func openDirectory(h *Host, tenantID string, c config.Directory) (d resolver.Dir
 	return d, d.Validate()
 }
 
-func openDirectoryAdapter(n *node, tenantID string, c config.Directory) (_ *resolver.Adapter, err error) {
+func openDirectoryAdapter(n *node, tenantID string, c tenant.Beneficiaries) (_ *resolver.Adapter, err error) {
 	for _, text := range []*string{&c.URL, &c.OAuth.TokenURL, &c.OAuth.ClientID, &c.OAuth.ClientSecret} {
 		if *text, err = secret.Resolve(context.Background(), secrets(n.Loaded), *text, nil); err != nil {
 			return nil, err
 		}
 	}
-	connection := config.AccountSystem{URL: c.URL, OAuth: c.OAuth, Scopes: c.Scopes, TLS: c.TLS}
+	connection := tenant.AccountSystem{URL: c.URL, OAuth: c.OAuth, Scopes: c.Scopes, TLS: c.TLS}
 	client, tokenClient, err := adapterClients(n, tenantID, "directory of "+tenantID, connection)
 	if err != nil {
 		return nil, err

@@ -16,6 +16,7 @@ import (
 	enginenode "github.com/payhub/payhub/engine/node"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/netconf"
 	"github.com/payhub/payhub/hub/internal/durability/logarchive"
 	"github.com/payhub/payhub/hub/internal/operators/backoffice"
 	"github.com/payhub/payhub/hub/internal/operators/doctor"
@@ -193,7 +194,7 @@ func (x examiner) readCertificates(_ context.Context, f *doctor.Facts) error {
 		"callbacks.security.cert": x.Callbacks.Security.Cert, "scheme.security.ca": x.Scheme.Security.CA,
 	}
 	for _, t := range x.Hub.Tenants {
-		for key, tls := range map[string]config.Certificates{"tls": t.Mojaloop.TLS, "connectionManager.tls": t.Mojaloop.ConnectionManager.TLS} {
+		for key, tls := range map[string]netconf.Certificates{"tls": t.Mojaloop.TLS, "connectionManager.tls": t.Mojaloop.ConnectionManager.TLS} {
 			files["mojaloop."+key+".cert of "+t.ID], files["mojaloop."+key+".ca of "+t.ID] = tls.Cert, tls.CA
 		}
 	}

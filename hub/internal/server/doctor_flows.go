@@ -8,7 +8,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/enginepb"
 	"github.com/payhub/payhub/hub/internal/authoring/moneytask"
-	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/operators/doctor"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/upgrade"
@@ -64,7 +64,7 @@ func latestDefinitions(ctx context.Context, store *ops.Store, id string) (latest
 }
 
 // supersededProviders names the rail that replaces each of the tenant keys gsma and mpesa.
-func supersededProviders(tenants []config.Tenant) (findings []doctor.Finding) {
+func supersededProviders(tenants []tenant.Tenant) (findings []doctor.Finding) {
 	for _, t := range tenants {
 		for _, provider := range []struct{ key, url string }{{"gsma", t.GSMA.URL}, {"mpesa", t.MPESA.URL}} {
 			if provider.url == "" {

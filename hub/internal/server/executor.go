@@ -2,18 +2,15 @@ package server
 
 import (
 	"context"
-	"slices"
 
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/execution/executor"
 	"github.com/payhub/payhub/hub/internal/execution/places"
 	"github.com/payhub/payhub/hub/internal/orders/returns"
 	"github.com/payhub/payhub/hub/internal/orders/safeguards"
 	"github.com/payhub/payhub/hub/internal/records/restored"
-	"github.com/payhub/payhub/hub/internal/rules/grant"
 	"github.com/payhub/payhub/hub/internal/rules/velocity"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/platform/failure"
@@ -104,22 +101,11 @@ func gatedHandlers(h *Host, e *executor.Executor, directory *places.Directory) [
 	return handlers
 }
 
-// listedAttributes returns the lookup of [AccountAttributes] by a tenant's id.
+// listedAttributes returns the lookup of [tenant.Tenant.ReadAttributes] by a tenant's id.
 func listedAttributes(h *Host) func(tenant string) []string {
 	names := map[string][]string{}
 	for _, t := range h.Hub.Tenants {
-		names[t.ID] = AccountAttributes(t)
+		names[t.ID] = t.ReadAttributes()
 	}
 	return func(tenant string) []string { return names[tenant] }
-}
-
-// AccountAttributes lists those that a tenant's hooks, limits and grants read.
-func AccountAttributes(t config.Tenant) []string {
-	names := slices.Concat(t.AccountAttributes, grant.Attributes(t))
-	for _, limit := range t.PayerLimits {
-		if limit.Attribute != "" {
-			names = append(names, limit.Attribute)
-		}
-	}
-	return names
 }

@@ -7,7 +7,6 @@ import (
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/guard"
 	"github.com/payhub/payhub/adapters/ams/ledger"
-	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/connect"
 	"github.com/payhub/payhub/hub/internal/execution/executor"
@@ -33,7 +32,7 @@ func openFurtherSystems(h *Host) (map[payment.Place]ams.System, error) {
 	return all, nil
 }
 
-func openFurtherSystem(n *node, t config.Tenant, s config.FurtherSystem) (ams.System, error) {
+func openFurtherSystem(n *node, t tenant.Tenant, s tenant.FurtherSystem) (ams.System, error) {
 	settings, err := accountSystemSettings(n, t.With(s))
 	if err != nil {
 		return nil, err
@@ -52,36 +51,28 @@ func readableSystems(h *Host) (systemsByTenant, error) {
 	if err != nil {
 		return nil, err
 	}
-	return connect.PerTenant(h.Hub.Tenants, func(t config.Tenant) (ams.System, error) {
+	return connect.PerTenant(h.Hub.Tenants, func(t tenant.Tenant) (ams.System, error) {
 		system, _ := defaults(t.ID)
 		books, isLedger := system.(*ledger.Ledger)
 		if len(t.AccountSystems) == 0 || isLedger && books == nil {
 			return system, nil
 		}
-		return amscall.Reads{System: system, Further: furtherOf(t, further), SystemOf: tenant.Tenant{Systems: systemsOf(t)}.SystemOf}, nil
+		return amscall.Reads{System: system, Further: furtherOf(t, further), SystemOf: t.SystemOf}, nil
 	})
 }
 
-func furtherForExecutor(tenants []config.Tenant, all map[payment.Place]ams.System) executor.FurtherSystems {
+func furtherForExecutor(tenants []tenant.Tenant, all map[payment.Place]ams.System) executor.FurtherSystems {
 	further := executor.FurtherSystems{
 		At: func(at payment.Place) (ams.System, bool) { return all[at], all[at] != nil }, ByTenant: map[string]executor.SystemChooser{},
 	}
 	for _, t := range tenants {
-		further.ByTenant[t.ID] = tenant.Tenant{Systems: systemsOf(t)}
+		further.ByTenant[t.ID] = t
 	}
 	return further
 }
 
-func systemsOf(t config.Tenant) (systems []tenant.System) {
-	for _, s := range t.AccountSystems {
-		match, _ := s.Pattern() // checked with the configuration
-		systems = append(systems, tenant.System{ID: s.ID, PartyTypes: s.PartyIDTypes, Match: match})
-	}
-	return systems
-}
-
 // furtherOf selects a tenant's further systems, by id.
-func furtherOf(t config.Tenant, all map[payment.Place]ams.System) map[string]ams.System {
+func furtherOf(t tenant.Tenant, all map[payment.Place]ams.System) map[string]ams.System {
 	byID := map[string]ams.System{}
 	for _, s := range t.AccountSystems {
 		byID[s.ID] = all[payment.Place{Tenant: t.ID, System: s.ID}]
@@ -89,7 +80,7 @@ func furtherOf(t config.Tenant, all map[payment.Place]ams.System) map[string]ams
 	return byID
 }
 
-func furtherPlace(h *Host, tenantID string, s config.FurtherSystem) *places.Place {
+func furtherPlace(h *Host, tenantID string, s tenant.FurtherSystem) *places.Place {
 	at, identity := payment.Place{Tenant: tenantID, System: s.ID}, identityOf(s.AccountSystem)
 	return &places.Place{
 		Place: at, Kind: s.Kind, CreditOnly: s.CreditOnly, Host: places.HostOf(s.URL), Gate: newGate(h, at),

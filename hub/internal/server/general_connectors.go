@@ -10,6 +10,7 @@ import (
 	"github.com/payhub/payhub/connectors/notify"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/netconf"
 )
 
 func openHTTP(h *Host, c config.REST) ([]sdk.Handler, error) {
@@ -41,7 +42,7 @@ func restOptions(n *node, c config.REST) (http.Options, error) {
 	o := http.Options{TLS: map[string]*tls.Config{}, Limits: limits(c.Limits)}
 	for _, h := range c.Certificates {
 		var err error
-		if o.TLS[h.Host], err = clientTLS(n, "host "+h.Host, h.Host, config.Certificates{Cert: h.Cert, Key: h.Key, CA: h.CA}); err != nil {
+		if o.TLS[h.Host], err = clientTLS(n, "host "+h.Host, h.Host, netconf.Certificates{Cert: h.Cert, Key: h.Key, CA: h.CA}); err != nil {
 			return o, fmt.Errorf("%s: %w", h.Host, err)
 		}
 	}

@@ -11,19 +11,19 @@ import (
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
-	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment/amscall"
 )
 
 // checkNewGrants checks each grant that next adds or changes. The others are left alone, so that an outage of an account system does not
 // block a change of other settings.
-func checkNewGrants(current, next *Host, check func(tenant string, g config.Grant) error) error {
+func checkNewGrants(current, next *Host, check func(tenant string, g tenant.Grant) error) error {
 	var wrong []error
 	for _, t := range next.Hub.Tenants {
 		before := grantsOf(current, t.ID)
 		for i, g := range t.Grants {
-			if slices.ContainsFunc(before, func(old config.Grant) bool { return reflect.DeepEqual(old, g) }) {
+			if slices.ContainsFunc(before, func(old tenant.Grant) bool { return reflect.DeepEqual(old, g) }) {
 				continue
 			}
 			if err := check(t.ID, g); err != nil {
@@ -40,7 +40,7 @@ func checkRemovedGrants(ctx context.Context, store *ops.Store, current, next *Ho
 	var wrong []error
 	for _, t := range current.Hub.Tenants {
 		for _, g := range t.Grants {
-			isSame := func(kept config.Grant) bool {
+			isSame := func(kept tenant.Grant) bool {
 				return kept.Name == g.Name && kept.Process == g.Process && kept.IsOfAgreement()
 			}
 			if !g.IsOfAgreement() || slices.ContainsFunc(grantsOf(next, t.ID), isSame) {
@@ -63,15 +63,15 @@ func checkRemovedGrants(ctx context.Context, store *ops.Store, current, next *Ho
 	return errors.Join(wrong...)
 }
 
-func grantsOf(h *Host, tenant string) []config.Grant {
-	if i := slices.IndexFunc(h.Hub.Tenants, func(t config.Tenant) bool { return t.ID == tenant }); i >= 0 {
+func grantsOf(h *Host, id string) []tenant.Grant {
+	if i := slices.IndexFunc(h.Hub.Tenants, func(t tenant.Tenant) bool { return t.ID == id }); i >= 0 {
 		return h.Hub.Tenants[i].Grants
 	}
 	return nil
 }
 
 // checkGrantedProcess rejects a grant for a process that is not deployed. Whatever is later deployed under that id would get the grant.
-func checkGrantedProcess(ctx context.Context, h *Host, g config.Grant) error {
+func checkGrantedProcess(ctx context.Context, h *Host, g tenant.Grant) error {
 	isDeployed, err := h.starter.IsDeployed(ctx, contract.Binding{Process: g.Process})
 	switch {
 	case err != nil:
@@ -83,7 +83,7 @@ func checkGrantedProcess(ctx context.Context, h *Host, g config.Grant) error {
 }
 
 // checkGrantedAccount rejects a grant whose fixed account is not known to exist in the currency of its limit.
-func checkGrantedAccount(ctx context.Context, h *Host, tenant string, g config.Grant) error {
+func checkGrantedAccount(ctx context.Context, h *Host, tenant string, g tenant.Grant) error {
 	account, direction, verb := cmp.Or(g.From.Account, g.Payer), ams.DirectionDebit, "pay"
 	if account == "" { // No grant has two fixed accounts.
 		account, direction, verb = g.To.Account, ams.DirectionCredit, "be paid"

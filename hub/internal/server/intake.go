@@ -5,7 +5,6 @@ import (
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/internal/records/deployed"
@@ -47,7 +46,7 @@ func openIntake(h *Host, tenants *tenant.Directory, models *deployed.Models) err
 	return nil
 }
 
-func schemeNames(tenants []config.Tenant) map[string]string {
+func schemeNames(tenants []tenant.Tenant) map[string]string {
 	names := map[string]string{}
 	for _, t := range tenants {
 		names[t.ID] = fspIDOf(t)

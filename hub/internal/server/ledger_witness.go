@@ -7,7 +7,7 @@ import (
 
 	"github.com/payhub/payhub/adapters/ams/ledger"
 	"github.com/payhub/payhub/hub/internal/books/reconcile"
-	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/execution/repost"
 	"github.com/payhub/payhub/hub/internal/execution/setback"
 	"github.com/payhub/payhub/internal/ops"
@@ -15,7 +15,7 @@ import (
 
 // ledgerWitness returns what notices that a tenant's built-in ledger was set back, or nil if this node has no such ledger. Like the
 // ledger, it outlives a change of the settings.
-func ledgerWitness(h *Host, t config.Tenant) *setback.Witness {
+func ledgerWitness(h *Host, t tenant.Tenant) *setback.Witness {
 	books := h.ledgers[t.ID]
 	if books == nil {
 		return nil

@@ -5,17 +5,17 @@ import (
 	"net/http"
 
 	"github.com/payhub/payhub/connectors/sdk/limit"
-	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/netconf"
 	"github.com/payhub/payhub/internal/platform/deadpeer"
 )
 
 // limits converts the configured limits. The burst is one second's calls.
-func limits(c config.Limits) limit.Limits {
+func limits(c netconf.Limits) limit.Limits {
 	return limit.Limits{PerSecond: float64(c.PerSecond), Burst: c.PerSecond, Concurrent: c.Concurrent, Failures: c.Failures}
 }
 
 // limitedClient calls one system of one tenant. It follows no redirect: credentials and payment orders are only for the configured address.
-func (l *lifecycle) limitedClient(tenant string, c config.Limits, security *tls.Config) *http.Client {
+func (l *lifecycle) limitedClient(tenant string, c netconf.Limits, security *tls.Config) *http.Client {
 	base := PooledTransport(security)
 	l.onClose(base.CloseIdleConnections)
 	return &http.Client{

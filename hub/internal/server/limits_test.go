@@ -15,6 +15,7 @@ import (
 	"github.com/payhub/payhub/connectors/mpesa"
 	"github.com/payhub/payhub/connectors/sdk/limit"
 	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/netconf"
 )
 
 // Each system of a tenant has the limits that are set for it, and none without.
@@ -81,7 +82,7 @@ func TestConcurrentRequestsKeepTheirConnections(t *testing.T) {
 	}
 	target.Start()
 	defer target.Close()
-	client := new(lifecycle).limitedClient("green", config.Limits{}, nil)
+	client := new(lifecycle).limitedClient("green", netconf.Limits{}, nil)
 	for range 3 {
 		var requests sync.WaitGroup
 		arrived.Add(concurrent)

@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/engine/cluster/gossip"
-	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/netconf"
 	"github.com/payhub/payhub/hub/internal/server/access"
 	"github.com/payhub/payhub/internal/platform/atomicfile"
 	"github.com/payhub/payhub/internal/platform/certificate"
@@ -162,7 +162,7 @@ func (l *listeners) openSocket(name, address string) (net.Listener, error) {
 func (l *listeners) secure() (err error) {
 	var certificates *certificate.Source
 	if s := l.node.Gateway.Security; s.Mode != "none" && s.Cert != "" {
-		if certificates, err = openCertificates(l.node, "gateway", config.Certificates{Cert: s.Cert, Key: s.Key, CA: s.CA}); err != nil {
+		if certificates, err = openCertificates(l.node, "gateway", netconf.Certificates{Cert: s.Cert, Key: s.Key, CA: s.CA}); err != nil {
 			return err
 		}
 	}
@@ -192,7 +192,7 @@ func (l *listeners) serveCallbacks(paths []string) error {
 	}
 	var security *tls.Config
 	if c.Security.Cert != "" {
-		source, err := openCertificates(l.node, "callbacks", config.Certificates{Cert: c.Security.Cert, Key: c.Security.Key})
+		source, err := openCertificates(l.node, "callbacks", netconf.Certificates{Cert: c.Security.Cert, Key: c.Security.Key})
 		if err != nil {
 			return err
 		}

@@ -21,6 +21,7 @@ import (
 	"github.com/payhub/payhub/connectors/notify"
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/netconf"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/connect"
 	"github.com/payhub/payhub/hub/internal/rules/consent"
@@ -29,8 +30,8 @@ import (
 
 // openMojaloop serves the tenants of the scheme mojaloop. The switch calls them at scheme.listen, below /fspiop/{tenant}/, and also at
 // the root if there is only one.
-func openMojaloop(h *Host, tenants []config.Tenant) (Scheme, error) {
-	all, err := participantsOf(h, tenants, func(t config.Tenant) bool { return t.Scheme == tenant.SchemeMojaloop })
+func openMojaloop(h *Host, tenants []tenant.Tenant) (Scheme, error) {
+	all, err := participantsOf(h, tenants, func(t tenant.Tenant) bool { return t.Scheme == tenant.SchemeMojaloop })
 	if err != nil || len(all) == 0 {
 		return Scheme{}, err
 	}
@@ -67,7 +68,7 @@ func onlyOpenPayments(next http.Handler) http.Handler {
 }
 
 // participantsOf returns the participants of the wanted tenants, which must be of the scheme mojaloop.
-func participantsOf(h *Host, tenants []config.Tenant, wanted func(config.Tenant) bool) (all mojaloop.Participants, err error) {
+func participantsOf(h *Host, tenants []tenant.Tenant, wanted func(tenant.Tenant) bool) (all mojaloop.Participants, err error) {
 	all = mojaloop.Participants{}
 	for _, t := range tenants {
 		if !wanted(t) {
@@ -84,7 +85,7 @@ func participantsOf(h *Host, tenants []config.Tenant, wanted func(config.Tenant)
 func serveScheme(n *node, l *listeners, handler http.Handler) error {
 	var security *tls.Config
 	if s := n.Scheme.Security; s.CA != "" {
-		source, err := openCertificates(n, "scheme", config.Certificates{Cert: s.Cert, Key: s.Key, CA: s.CA})
+		source, err := openCertificates(n, "scheme", netconf.Certificates{Cert: s.Cert, Key: s.Key, CA: s.CA})
 		if err != nil {
 			return err
 		}
@@ -127,11 +128,11 @@ func onlyNamed(setting string, names []string, next http.Handler) http.Handler {
 }
 
 // openParticipant opens a tenant's client of the switch. The host is nil if the participant will serve no request.
-func openParticipant(n *node, t config.Tenant, h *Host) (*mojaloop.Participant, error) {
+func openParticipant(n *node, t tenant.Tenant, h *Host) (*mojaloop.Participant, error) {
 	m := t.Mojaloop
 	o := mojaloop.Options{
 		Tenant: t.ID, FSPID: m.FSPID, Hub: m.Hub, HubIDs: m.HubIDs, Version: fspiop.ParseVersion(m.Version),
-		Reserve: m.Reserve != nil && *m.Reserve, Times: timesOf(t), Log: n.log, ISO20022: m.Format == config.FormatISO20022,
+		Reserve: m.Reserve != nil && *m.Reserve, Times: t.FlowTimes(), Log: n.log, ISO20022: m.Format == tenant.FormatISO20022,
 		Tolerance: mojaloop.Tolerance{UnsignedParties: m.UnsignedParties, MaxFeePercent: m.MaxFeePercent},
 		OAuth:     mojaloop.OAuth{TokenURL: m.OAuth.TokenURL, ClientID: m.OAuth.ClientID, ClientSecret: m.OAuth.ClientSecret},
 		Flows: mojaloop.Flows{

@@ -15,7 +15,7 @@ import (
 
 	"github.com/payhub/payhub/adapters/mojaloop"
 	"github.com/payhub/payhub/adapters/mojaloop/jws"
-	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/connect/mcm"
 	"github.com/payhub/payhub/hub/internal/operators/doctor"
 	"github.com/payhub/payhub/internal/platform/deadpeer"
@@ -29,7 +29,7 @@ const (
 )
 
 // openKeys gives a participant the keys that it signs and verifies with.
-func openKeys(n *node, t config.Tenant, o *mojaloop.Options) (err error) {
+func openKeys(n *node, t tenant.Tenant, o *mojaloop.Options) (err error) {
 	m, log := t.Mojaloop, n.log.With("tenant", t.ID)
 	var file *jws.KeyFile
 	if m.SignKey != "" {
@@ -73,11 +73,11 @@ func openKeys(n *node, t config.Tenant, o *mojaloop.Options) (err error) {
 	return followOwnKey(n, t, service, file, o)
 }
 
-func storedKeys(n *node, t config.Tenant, whose string) string {
+func storedKeys(n *node, t tenant.Tenant, whose string) string {
 	return filepath.Join(n.Engine.Data, "mojaloop-"+t.ID+"."+whose+".json")
 }
 
-func connectionManagerOf(n *node, t config.Tenant) (mcm.Service, error) {
+func connectionManagerOf(n *node, t tenant.Tenant) (mcm.Service, error) {
 	manager := t.Mojaloop.ConnectionManager
 	address, err := url.Parse(manager.URL)
 	if err != nil || address.Host == "" {
@@ -97,7 +97,7 @@ func connectionManagerOf(n *node, t config.Tenant) (mcm.Service, error) {
 }
 
 // followOwnKey makes a participant sign with the key that the Connection Manager has, and rotate it.
-func followOwnKey(n *node, t config.Tenant, service mcm.Service, root *jws.KeyFile, o *mojaloop.Options) error {
+func followOwnKey(n *node, t tenant.Tenant, service mcm.Service, root *jws.KeyFile, o *mojaloop.Options) error {
 	manager := t.Mojaloop.ConnectionManager
 	if _, isRSA := root.Key().Public().(*rsa.PublicKey); manager.RotateDays > 0 && !isRSA {
 		return errors.New("mojaloop.connectionManager.rotateDays needs an RSA key in mojaloop.signKey")
@@ -122,9 +122,9 @@ func followOwnKey(n *node, t config.Tenant, service mcm.Service, root *jws.KeyFi
 	return nil
 }
 
-func fspIDOf(t config.Tenant) string { return cmp.Or(t.Mojaloop.FSPID, t.ID) }
+func fspIDOf(t tenant.Tenant) string { return cmp.Or(t.Mojaloop.FSPID, t.ID) }
 
-func peerKeyExpiries(ctx context.Context, t config.Tenant, peers *mcm.Peers) (list []doctor.Expiry) {
+func peerKeyExpiries(ctx context.Context, t tenant.Tenant, peers *mcm.Peers) (list []doctor.Expiry) {
 	if err := peers.Refresh(ctx); err != nil {
 		list = append(list, doctor.Expiry{Kind: doctor.PeerKey, Name: "the peers of " + t.ID, Problem: err})
 	}

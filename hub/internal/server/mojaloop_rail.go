@@ -6,15 +6,14 @@ import (
 	"github.com/payhub/payhub/adapters/mojaloop"
 	"github.com/payhub/payhub/flows/contract"
 	v1 "github.com/payhub/payhub/hub/internal/clients/v1"
-	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/execution/places"
 	"github.com/payhub/payhub/internal/payment"
 )
 
 // schemeRail returns a tenant's Mojaloop scheme as a rail; nil if it has none. The role hub reports settings that cannot be used.
-func schemeRail(h *Host, t config.Tenant) *places.Configured {
-	if t.Scheme != tenant.SchemeMojaloop || usesPheeFlows(t) {
+func schemeRail(h *Host, t tenant.Tenant) *places.Configured {
+	if t.Scheme != tenant.SchemeMojaloop || t.UsesPheeFlows() {
 		return nil
 	}
 	if h.Client == nil { // a check of the configuration must not write the participant's secret
@@ -39,7 +38,7 @@ func schemeRail(h *Host, t config.Tenant) *places.Configured {
 }
 
 // serveSchemeRail gives the rail the switch's messages about payments with legs. Such payments may be in flight whatever the default is.
-func serveSchemeRail(h *Host, t config.Tenant, server *mojaloop.Server) error {
+func serveSchemeRail(h *Host, t tenant.Tenant, server *mojaloop.Server) error {
 	all, err := h.rails()
 	if on := all.Find(t.ID, tenant.SchemeMojaloop); on != nil {
 		if scheme, ok := on.Rail.(*mojaloop.Rail); ok {

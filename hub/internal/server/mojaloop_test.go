@@ -11,6 +11,8 @@ import (
 	"testing"
 
 	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/netconf"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/internal/platform/certificate/certificatetest"
 	"github.com/payhub/payhub/internal/testkit"
 )
@@ -37,8 +39,8 @@ func TestAHubThatWantsACertificateGetsTheTenants(t *testing.T) {
 
 	folder := t.TempDir()
 	files := authority.Issue(t, certificatetest.Options{Name: "greenbank 2026"}).Write(t, folder, authority)
-	greenbank := config.Tenant{ID: "greenbank", Scheme: "mojaloop", Mojaloop: config.Mojaloop{
-		Hub: hub.URL, Secret: strings.Repeat("s", 32), TLS: config.Certificates{Cert: files.Cert, Key: files.Key, CA: files.CA},
+	greenbank := tenant.Tenant{ID: "greenbank", Scheme: "mojaloop", Mojaloop: tenant.Mojaloop{
+		Hub: hub.URL, Secret: strings.Repeat("s", 32), TLS: netconf.Certificates{Cert: files.Cert, Key: files.Key, CA: files.CA},
 	}}
 	h := testHost(t, &config.Loaded{})
 	p, err := openParticipant(h.node, greenbank, nil)

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/hub/internal/clients/api"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/operators/action"
 	"github.com/payhub/payhub/hub/internal/operators/backoffice"
 	"github.com/payhub/payhub/hub/internal/orders/safeguards"
@@ -74,7 +75,7 @@ func addTenantParts(parts *backoffice.Dependencies, h *Host, payments *paymentPa
 	if err != nil {
 		return err
 	}
-	parts.Tenants = tenantIDs(h.Hub.Tenants)
+	parts.Tenants = tenant.IDs(h.Hub.Tenants)
 	parts.Payments = backoffice.PaymentParts{
 		Refunds: h.intake, Intake: h.intake, Drafter: payments.batches, Systems: systems,
 		Returns: new(h.safeguards().Returns(payments.inbox)), Exceptions: payments.inbox, Reconciler: reconciler,

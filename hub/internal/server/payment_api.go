@@ -125,11 +125,11 @@ func archiveOf(h *Host, store *ops.Store) *archive.Archive {
 func readVerifiers(tenants *tenant.Directory) (map[string]*signature.Verifier, error) {
 	verifiers := map[string]*signature.Verifier{}
 	for _, t := range tenants.All() {
-		scheme := signature.Scheme(t.SignatureMode)
+		scheme := signature.Scheme(t.Signature.Mode)
 		if scheme == "" || scheme == signature.Off {
 			continue
 		}
-		text, err := os.ReadFile(t.SignatureKey)
+		text, err := os.ReadFile(t.Signature.Key)
 		if err != nil {
 			return nil, fmt.Errorf("tenant %s: signature.key: %w", t.ID, err)
 		}
@@ -149,8 +149,8 @@ func callbackPolicies(tenants *tenant.Directory, hubKey string) (map[string]call
 	policies := map[string]callback.Policy{}
 	for _, t := range tenants.All() {
 		file, id := hubKey, "hub"
-		if t.SignKey != "" {
-			file, id = t.SignKey, t.ID
+		if t.Signature.SignKey != "" {
+			file, id = t.Signature.SignKey, t.ID
 		}
 		text, err := os.ReadFile(file)
 		if err != nil {
@@ -160,7 +160,7 @@ func callbackPolicies(tenants *tenant.Directory, hubKey string) (map[string]call
 		if err != nil {
 			return nil, fmt.Errorf("tenant %s: signature.signKey: %w", t.ID, err)
 		}
-		policies[t.ID] = callback.Policy{Hosts: t.CallbackHosts, Private: t.CallbackPrivate, Method: t.CallbackMethod, Signer: signer}
+		policies[t.ID] = callback.Policy{Hosts: t.Callbacks.Hosts, Private: t.Callbacks.Private, Method: t.Callbacks.Method, Signer: signer}
 	}
 	return policies, nil
 }

@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"net/url"
 
-	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/netconf"
 	"github.com/payhub/payhub/hub/internal/orders/inbox"
 	"github.com/payhub/payhub/internal/platform/certificate"
 	"github.com/payhub/payhub/internal/platform/deadpeer"
@@ -46,7 +46,7 @@ func readPeers(n *node, own *certificate.Source) (peers []inbox.Peer, err error)
 func peerTransport(n *node, own *certificate.Source, host, ca string) (_ *http.Transport, err error) {
 	source := own
 	if ca != "" {
-		files := config.Certificates{CA: ca}
+		files := netconf.Certificates{CA: ca}
 		if own != nil {
 			files.Cert, files.Key = n.Gateway.Security.Cert, n.Gateway.Security.Key
 		}

@@ -1,18 +1,15 @@
 package server
 
 import (
-	"cmp"
 	"context"
 	"net/http"
 	"os"
 	"slices"
-	"strings"
-	"time"
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/mojaloop"
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/netconf"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/phee/flowend"
 	pheeworkers "github.com/payhub/payhub/hub/internal/phee/workers"
@@ -20,7 +17,6 @@ import (
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment/admitted"
 	"github.com/payhub/payhub/internal/payment/amscall"
-	"github.com/payhub/payhub/internal/phee/dialect"
 	"github.com/payhub/payhub/internal/phee/jobs"
 	"github.com/payhub/payhub/internal/phee/observer"
 	"github.com/payhub/payhub/internal/platform/periodic"
@@ -36,7 +32,7 @@ func newPheeWorkers(h *Host) pheeWorkers {
 	o := pheeworkers.Options{
 		Settings: h.Loaded, Engine: h.Client, Log: h.log, Participants: h.participants, Tokens: h.darajaTokens,
 		Systems: func() (jobs.Systems, error) { return h.accountSystems() },
-		HTTP:    func(tenant string, limits config.Limits) *http.Client { return h.limitedClient(tenant, limits, nil) },
+		HTTP:    func(tenant string, limits netconf.Limits) *http.Client { return h.limitedClient(tenant, limits, nil) },
 	}
 	if h.dev {
 		o.Simulate = func(provider string) (string, string, error) { return simulateProvider(h, provider) }
@@ -44,22 +40,22 @@ func newPheeWorkers(h *Host) pheeWorkers {
 	return pheeWorkers{pheeworkers.New(o)}
 }
 
-func openGSMA(h *Host, _ []config.Tenant) (Scheme, error) {
+func openGSMA(h *Host, _ []tenant.Tenant) (Scheme, error) {
 	c, err := h.phee.GSMA(h.Inbox)
 	return Scheme(c), err
 }
 
-func openMPESA(h *Host, _ []config.Tenant) (Scheme, error) {
+func openMPESA(h *Host, _ []tenant.Tenant) (Scheme, error) {
 	c, err := h.phee.MPESA(h.Inbox)
 	return Scheme(c), err
 }
 
 // openPhee serves the jobs of Payment Hub EE's workers.
-func openPhee(h *Host, tenants []config.Tenant) (Scheme, error) {
+func openPhee(h *Host, tenants []tenant.Tenant) (Scheme, error) {
 	if !h.HasRole("connectors") {
 		return Scheme{}, nil
 	}
-	participants, err := participantsOf(h, tenants, usesPheeFlows)
+	participants, err := participantsOf(h, tenants, tenant.Tenant.UsesPheeFlows)
 	if err != nil {
 		return Scheme{}, err
 	}
@@ -71,17 +67,17 @@ func openPhee(h *Host, tenants []config.Tenant) (Scheme, error) {
 }
 
 // schemeServer serves the switch's requests to a tenant.
-func schemeServer(h *Host, t config.Tenant, p *mojaloop.Participant) *mojaloop.Server {
-	if usesPheeFlows(t) {
+func schemeServer(h *Host, t tenant.Tenant, p *mojaloop.Participant) *mojaloop.Server {
+	if t.UsesPheeFlows() {
 		return h.phee.SchemeServer(p, h.Inbox)
 	}
 	return mojaloop.NewServer(p, h.starter, h.Inbox)
 }
 
 // openSharedSystem opens a tenant's default account system, which the ams.* jobs call too.
-func openSharedSystem(h *Host) func(config.Tenant) (ams.System, error) {
+func openSharedSystem(h *Host) func(tenant.Tenant) (ams.System, error) {
 	notesOf := h.phee.Notes()
-	return func(t config.Tenant) (ams.System, error) {
+	return func(t tenant.Tenant) (ams.System, error) {
 		system, err := openAccountSystem(h.node, t, admitted.Routed{Otherwise: notesOf(t.ID)}, h.ledgers[t.ID])
 		if err != nil {
 			return nil, err
@@ -114,39 +110,17 @@ func sweepStalledFlows(h *Host, store *ops.Store) {
 	h.startJob(periodic.ObservedSweep, h.phee.Sweep(store))
 }
 
-// usesPheeFlows reports whether a tenant's Mojaloop messages go to Payment Hub EE's flows. By default they do if it pays with a published one.
-func usesPheeFlows(t config.Tenant) bool {
-	pays := t.Flows[tenant.PurposeTransfer]
-	published := strings.HasPrefix(pays, "PayerFundTransfer") || strings.HasPrefix(pays, "payer-fund-transfer")
-	return t.Scheme == tenant.SchemeMojaloop && (t.Mojaloop.Flows == "phee" || t.Mojaloop.Flows == "" && published)
-}
-
 // importers lists the tenants that have payments from Payment Hub EE.
-func importers(tenants []config.Tenant) []string {
-	return tenantIDs(slices.DeleteFunc(slices.Clone(tenants), func(t config.Tenant) bool { return !t.ImportedPayments }))
-}
-
-// dialectOf returns nil for a tenant that keeps nothing of Payment Hub EE.
-func dialectOf(t config.Tenant) *dialect.Settings {
-	own := t.PaymentHubEE
-	if !own.Enabled {
-		return nil
-	}
-	s := &dialect.Settings{NotifySuccess: own.NotifySuccess, NotifyFailure: own.NotifyFailure, Timer: own.Timer}
-	s.Zone, _ = time.LoadLocation(cmp.Or(t.Reconciliation.TimeZone, t.AccountSystem.TimeZone)) // validated with the settings
-	s.Validators = map[string]string{}
-	for _, v := range own.Validators {
-		s.Validators[v.AMS] = v.URL
-	}
-	return s
+func importers(tenants []tenant.Tenant) []string {
+	return tenant.IDs(slices.DeleteFunc(slices.Clone(tenants), func(t tenant.Tenant) bool { return !t.ImportedPayments }))
 }
 
 // responseSigners returns the signers of the tenants whose callers expect Payment Hub EE's signature, which needs an RSA key.
 func responseSigners(tenants *tenant.Directory) map[string]*signature.Signer {
 	signers := map[string]*signature.Signer{}
 	for _, t := range tenants.All() {
-		if t.PaymentHubEE != nil && t.SignKey != "" {
-			key, _ := os.ReadFile(t.SignKey) // callbackPolicies reports an unreadable key
+		if t.PaymentHubEE.Enabled && t.Signature.SignKey != "" {
+			key, _ := os.ReadFile(t.Signature.SignKey) // callbackPolicies reports an unreadable key
 			signers[t.ID], _ = signature.NewSigner(signature.PHEE, key, t.ID)
 		}
 	}
@@ -155,7 +129,7 @@ func responseSigners(tenants *tenant.Directory) map[string]*signature.Signer {
 
 func declaredMoneyJobs(tenants *tenant.Directory) (jobTypes []string) {
 	for _, t := range tenants.All() {
-		for _, d := range t.Jobs {
+		for _, d := range t.Declarations() {
 			if d.Step != observer.StepNone {
 				jobTypes = append(jobTypes, d.Type)
 			}

@@ -6,7 +6,7 @@ import (
 	"errors"
 	"time"
 
-	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/execution/gate"
 	"github.com/payhub/payhub/hub/internal/execution/places"
 	"github.com/payhub/payhub/hub/internal/records/restored"
@@ -42,7 +42,7 @@ func openPlaces(h *Host) (*places.Directory, error) {
 }
 
 // identityOf changes with creditOnly, so that a credit in doubt is not queried and repeated because that setting was removed.
-func identityOf(a config.AccountSystem) string {
+func identityOf(a tenant.AccountSystem) string {
 	kind := cmp.Or(a.Kind, "ledger")
 	if a.CreditOnly {
 		kind += " credit-only"
@@ -50,7 +50,7 @@ func identityOf(a config.AccountSystem) string {
 	return places.Identity(kind, a.URL, a.Tenant)
 }
 
-func systemPlace(h *Host, t config.Tenant) *places.Place {
+func systemPlace(h *Host, t tenant.Tenant) *places.Place {
 	at, kind := payment.Place{Tenant: t.ID}, cmp.Or(t.AccountSystem.Kind, "ledger")
 	identity := identityOf(t.AccountSystem)
 	return &places.Place{

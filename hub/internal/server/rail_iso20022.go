@@ -6,7 +6,8 @@ import (
 
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/connectors/rail/iso20022"
-	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/netconf"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 )
 
 type iso20022Rail struct {
@@ -17,12 +18,12 @@ type iso20022Rail struct {
 func openISO20022Rail(e RailEntry, s iso20022Rail) (_ rail.Rail, err error) {
 	options := iso20022.Options{Now: time.Now}
 	if s.HTTPS.URL == "" {
-		if s.Connection.TLS.On() || s.Connection.Limits != (config.Limits{}) {
+		if s.Connection.TLS.On() || s.Connection.Limits != (netconf.Limits{}) {
 			return nil, errors.New("tls and limits apply only to https")
 		}
 		return iso20022.New(s.Settings, options)
 	}
-	bank := config.AccountSystem{URL: s.HTTPS.URL, TLS: s.Connection.TLS, Limits: s.Connection.Limits}
+	bank := tenant.AccountSystem{URL: s.HTTPS.URL, TLS: s.Connection.TLS, Limits: s.Connection.Limits}
 	bank.OAuth.TokenURL, bank.OAuth.ClientID = s.HTTPS.OAuth.TokenURL, s.HTTPS.OAuth.ClientID
 	options.HTTP, options.TokenHTTP, err = adapterClients(e.node, e.Tenant, "rail "+e.ID+" of "+e.Tenant, bank)
 	if err != nil {

@@ -9,7 +9,6 @@ import (
 
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/flows/contract/money"
-	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/connect"
 	"github.com/payhub/payhub/hub/internal/dev/devrail"
@@ -66,7 +65,7 @@ func openRails(h *Host) (places.Set, error) {
 	return opened, nil
 }
 
-func configureRail(n *node, c *places.Configured, r config.Rail, settings map[string]any, keys map[string]bool) (err error) {
+func configureRail(n *node, c *places.Configured, r tenant.Rail, settings map[string]any, keys map[string]bool) (err error) {
 	if c.Rail, err = openRail(RailEntry{Tenant: c.Place.Tenant, ID: r.ID, node: n}, r.Kind, settings); err != nil {
 		return err
 	}
@@ -122,18 +121,4 @@ func publicAddress(h *Host) string {
 		return "http://" + local
 	}
 	return h.Callbacks.URL
-}
-
-func routesOf(t config.Tenant) (routes []tenant.Route) {
-	for _, r := range t.Routes {
-		routes = append(routes, tenant.Route(r))
-	}
-	return routes
-}
-
-func railIDs(t config.Tenant) (ids []string) {
-	for _, r := range t.Rails {
-		ids = append(ids, r.ID)
-	}
-	return ids
 }

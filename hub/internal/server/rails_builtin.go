@@ -10,11 +10,12 @@ import (
 	railhttp "github.com/payhub/payhub/connectors/rail/http"
 	"github.com/payhub/payhub/connectors/rail/mpesa"
 	"github.com/payhub/payhub/connectors/rail/mtn"
-	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/netconf"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 )
 
-func openHTTPRail(e RailEntry, r config.Rail) (rail.Rail, error) {
-	adapter := config.AccountSystem{URL: r.URL, OAuth: r.OAuth, Scopes: r.Scopes, TLS: r.TLS, Limits: r.Limits}
+func openHTTPRail(e RailEntry, r tenant.Rail) (rail.Rail, error) {
+	adapter := tenant.AccountSystem{URL: r.URL, OAuth: r.OAuth, Scopes: r.Scopes, TLS: r.TLS, Limits: r.Limits}
 	client, tokenClient, err := adapterClients(e.node, e.Tenant, "rail "+e.ID+" of "+e.Tenant, adapter)
 	if err != nil {
 		return nil, err
@@ -27,15 +28,15 @@ func openHTTPRail(e RailEntry, r config.Rail) (rail.Rail, error) {
 
 // connection has the keys that every built-in provider has beside its own.
 type connection struct {
-	TLS    config.Certificates `koanf:"tls"`
-	Limits config.Limits       `koanf:"limits" setting:"public"`
+	TLS    netconf.Certificates `koanf:"tls"`
+	Limits netconf.Limits       `koanf:"limits" setting:"public"`
 }
 
 func (c connection) client(e RailEntry, address string) (*http.Client, error) {
 	if address == "" {
 		return nil, errors.New("url is required")
 	}
-	provider := config.AccountSystem{URL: address, TLS: c.TLS, Limits: c.Limits}
+	provider := tenant.AccountSystem{URL: address, TLS: c.TLS, Limits: c.Limits}
 	client, _, err := adapterClients(e.node, e.Tenant, "rail "+e.ID+" of "+e.Tenant, provider)
 	return client, err
 }

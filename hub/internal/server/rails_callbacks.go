@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/hub/internal/clients/api"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/execution/places"
 	"github.com/payhub/payhub/hub/internal/orders/inbox"
 	"github.com/payhub/payhub/internal/payment/journal"
@@ -13,7 +14,7 @@ import (
 // callbackAddresses returns the signer of the addresses that rails call back, without the keys of the peer hubs.
 func callbackAddresses(h *Host) (places.Addresses, error) {
 	key, err := SigningKey(hubKeyFile(h.Loaded))
-	return places.Addresses{Key: key, Tenants: tenantIDs(h.Hub.Tenants)}, failure.AtStart(err)
+	return places.Addresses{Key: key, Tenants: tenant.IDs(h.Hub.Tenants)}, failure.AtStart(err)
 }
 
 // railCallbacks returns the receiver of the rails' callbacks. It still needs its inbox.

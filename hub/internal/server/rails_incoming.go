@@ -10,7 +10,7 @@ import (
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/connectors/sdk/secret"
 	"github.com/payhub/payhub/hub/internal/clients/api"
-	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/execution/places"
 	"github.com/payhub/payhub/hub/internal/execution/receipts"
 	"github.com/payhub/payhub/hub/internal/orders/safeguards"
@@ -74,7 +74,7 @@ func newValidator(h *Host) places.Validator {
 const minIncomingKey = 32
 
 // incomingKeys resolves the keys of a rail. A key is all that the address of a rail's own handler has, so taken holds each one once.
-func incomingKeys(n *node, r config.Rail, listens bool, taken map[string]bool) (keys []string, err error) {
+func incomingKeys(n *node, r tenant.Rail, listens bool, taken map[string]bool) (keys []string, err error) {
 	for _, written := range r.IncomingKeys {
 		key, err := secret.Resolve(context.Background(), secrets(n.Loaded), written, nil)
 		switch {
@@ -91,7 +91,7 @@ func incomingKeys(n *node, r config.Rail, listens bool, taken map[string]bool) (
 	return keys, nil
 }
 
-func referencesOf(written config.References) (places.References, error) {
+func referencesOf(written tenant.References) (places.References, error) {
 	references := places.References{Decision: written.Decision}
 	for i, rule := range written.Rules {
 		match, err := regexp.Compile("(?i)^(?:" + rule.Match + ")$")

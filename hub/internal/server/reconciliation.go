@@ -47,7 +47,7 @@ func startReconciliation(h *Host, store *ops.Store, box *inbox.Inbox) (*reconcil
 		books := reconcile.TenantOf(t, zone, h.safeguards().Rails, h.submissions())
 		books.System, books.FurtherSystems = system, furtherOf(t, further)
 		tenants[t.ID] = books
-		rails[t.ID] = railIDs(t)
+		rails[t.ID] = t.RailIDs()
 		if t.Scheme == tenant.SchemeMojaloop {
 			rails[t.ID] = append(rails[t.ID], tenant.SchemeMojaloop)
 		}

@@ -16,6 +16,7 @@ import (
 	"github.com/payhub/payhub/engine/backup"
 	"github.com/payhub/payhub/engine/raftlog"
 	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/records/settings"
 	"github.com/payhub/payhub/internal/platform/failure"
 )
@@ -77,7 +78,7 @@ func (f *follower) checkStoredLedgers(ctx context.Context, next *config.Loaded) 
 		return err
 	}
 	current := f.current.Load()
-	unchecked := slices.DeleteFunc(slices.Clone(next.Hub.Tenants), func(t config.Tenant) bool {
+	unchecked := slices.DeleteFunc(slices.Clone(next.Hub.Tenants), func(t tenant.Tenant) bool {
 		return !earlier.HasTenant(t.ID) || current != nil && current.applied.HasTenant(t.ID)
 	})
 	if err := missingLedgers(ctx, next, unchecked); err != nil {
@@ -101,7 +102,7 @@ func CheckLedgers(ctx context.Context, c *config.Loaded) error {
 	return nil
 }
 
-func missingLedgers(ctx context.Context, c *config.Loaded, tenants []config.Tenant) error {
+func missingLedgers(ctx context.Context, c *config.Loaded, tenants []tenant.Tenant) error {
 	ctx, cancel := context.WithTimeout(ctx, ledgerCheckTimeout)
 	defer cancel()
 	var missing []string

@@ -10,13 +10,14 @@ import (
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/records/settings"
 	"github.com/payhub/payhub/internal/ops"
 )
 
 // storedTenants returns the tenants of the settings that were applied last, or none. No engine runs before a restore, so it reads the
 // action that has applied them: in the operations store, or in the previous store if only the recovery will bring it back.
-func storedTenants(ctx context.Context, c *config.Loaded) ([]config.Tenant, error) {
+func storedTenants(ctx context.Context, c *config.Loaded) ([]tenant.Tenant, error) {
 	if c.Operations.Store == "none" {
 		return nil, nil
 	}

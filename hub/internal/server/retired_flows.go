@@ -10,7 +10,7 @@ import (
 	"github.com/payhub/payhub/engine/enginepb"
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/phee"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/rules/hooks"
 	"github.com/payhub/payhub/internal/upgrade"
@@ -33,7 +33,7 @@ func requireBinding(h *Host) func(context.Context, tenant.Tenant, string) error 
 			h.log.Debug("the deployed flows cannot be read", "error", err)
 		}
 	})
-	isUnserved := func(t config.Tenant) bool { return t.AccountSystem.Kind == "" && t.AccountSystem.URL == "" }
+	isUnserved := func(t tenant.Tenant) bool { return t.AccountSystem.Kind == "" && t.AccountSystem.URL == "" }
 	hasUnserved := slices.ContainsFunc(h.Hub.Tenants, isUnserved)
 	check := func(ctx context.Context, t tenant.Tenant, purpose string) error {
 		d := upgrade.FormerDefault{Tenant: t.ID, Scheme: t.Scheme, Purpose: purpose, ChoseLegs: h.Retired[upgrade.DefaultFlows] != ""}
@@ -58,9 +58,6 @@ func requireBinding(h *Host) func(context.Context, tenant.Tenant, string) error 
 	}
 }
 
-// mobileCollections is completed by the scheme that a request names.
-const mobileCollections = "mobile-{scheme}-collection"
-
 // formerDefault returns the retired flow of a tenant's purpose, and how to pay with legs instead. Both are empty if there was none.
 func formerDefault(t tenant.Tenant, purpose string) (retired, instead string) {
 	bind := func(flow string) string { return "bind " + flow + " there" }
@@ -69,26 +66,12 @@ func formerDefault(t tenant.Tenant, purpose string) (retired, instead string) {
 		return flows.MojaloopTransfer, bind(contract.PaymentPayout)
 	case purpose == tenant.PurposeTransfer:
 		return flows.LocalTransfer, bind(contract.PaymentBetweenAccounts)
-	case purpose == tenant.PurposeIncomingTransfer && t.Flows[purpose] != "":
+	case purpose == tenant.PurposeIncomingTransfer && t.Scheme == tenant.SchemeMojaloop && !t.UsesPheeFlows():
 		return flows.MojaloopIncomingTransfer, bind(contract.PaymentCollection)
 	case purpose == tenant.PurposeGSMATransfer:
 		return flows.GSMATransfer, "add a rail of the kind gsma, and " + bind(contract.PaymentPayout)
 	case purpose == tenant.PurposeCollection:
-		return mobileCollections, "replace the key mpesa with a rail of that kind"
+		return phee.MobileCollections, "replace the key mpesa with a rail of that kind"
 	}
 	return "", ""
-}
-
-// withoutSuccessor gives a tenant the retired flows that its settings need and that no default replaces. Its orders are then routed as
-// before, so a repeat finds its payment, and requireBinding rejects the new ones.
-func withoutSuccessor(t *tenant.Tenant, c config.Tenant) {
-	if c.GSMA.URL != "" {
-		t.Flows = withStandard(t.Flows, tenant.PurposeGSMATransfer, flows.GSMATransfer)
-	}
-	if c.MPESA.URL != "" {
-		t.Flows = withStandard(t.Flows, tenant.PurposeCollection, mobileCollections)
-	}
-	if usesPheeFlows(c) && !t.Binds(tenant.PurposeTransfer) { // The scheme is no rail of such a tenant.
-		t.Flow = flows.MojaloopTransfer
-	}
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 )
 
 // checkSafeStart returns the lines that a node outside payhub dev must add, because no default can stand in for them.
@@ -17,7 +18,7 @@ func checkSafeStart(ctx context.Context, c *config.Loaded) error {
 		missing = append(missing, errors.New("gateway.security.mode is not set, so any program on this machine could move money: "+
 			"set it to mtls or oidc, as payhub init does. If they are all trusted, add gateway: {security: {mode: none}}"))
 	}
-	hasClients := func(t config.Tenant) bool { return len(t.Clients) > 0 }
+	hasClients := func(t tenant.Tenant) bool { return len(t.Clients) > 0 }
 	assignments := len(s.Roles) + len(s.Engine) + len(c.Operations.Operators) + len(c.Connectors.Clients)
 	if s.Mode == "mtls" && assignments == 0 && s.APIKeys == "" && !slices.ContainsFunc(c.Hub.Tenants, hasClients) {
 		missing = append(missing, errors.New("gateway.security.roles is empty, and a certificate without a role may do nothing: "+

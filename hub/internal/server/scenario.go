@@ -10,6 +10,7 @@ import (
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/hub/internal/authoring/scenario"
 	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/connect"
 	"github.com/payhub/payhub/hub/internal/records/refund"
 	"github.com/payhub/payhub/internal/payment"
@@ -46,7 +47,7 @@ func WireScenario(settings *config.Loaded, mocks scenario.Mocks) (scenario.Hub, 
 
 func mockAccountSystems(h *Host, mocks scenario.Mocks) {
 	h.accountSystems = func() (systemsByTenant, error) {
-		return connect.PerTenant(h.Hub.Tenants, func(t config.Tenant) (ams.System, error) {
+		return connect.PerTenant(h.Hub.Tenants, func(t tenant.Tenant) (ams.System, error) {
 			return mocks.System(payment.Place{Tenant: t.ID}), nil
 		})
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/records/settings"
 	"github.com/payhub/payhub/internal/auth/guard"
 	"github.com/payhub/payhub/internal/platform/retry"
@@ -107,7 +108,7 @@ func (f *follower) checkTransition(ctx context.Context, next *Host, allowMove bo
 		return err
 	}
 	wrong := []error{checkStranding(ctx, f.store, current.Host, next, allowMove), checkNewHooks(ctx, f.store, current.tenants.Load(), tenants)}
-	wrong = append(wrong, checkNewGrants(current.Host, next, func(_ string, g config.Grant) error {
+	wrong = append(wrong, checkNewGrants(current.Host, next, func(_ string, g tenant.Grant) error {
 		return checkGrantedProcess(ctx, current.Host, g)
 	}))
 	wrong = append(wrong, checkRemovedGrants(ctx, f.store, current.Host, next))
@@ -162,7 +163,7 @@ func (f *follower) try(ctx context.Context, next config.Document, allowMove bool
 	if err := f.checkTransition(ctx, trial.Host, allowMove); err != nil {
 		return err
 	}
-	return checkNewGrants(f.current.Load().Host, trial.Host, func(tenant string, g config.Grant) error {
+	return checkNewGrants(f.current.Load().Host, trial.Host, func(tenant string, g tenant.Grant) error {
 		return checkGrantedAccount(ctx, trial.Host, tenant, g)
 	})
 }

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 )
 
 // Without its tag, config apply would reject a new setting as a secret.
@@ -25,7 +25,7 @@ func TestEveryBuiltInSettingIsDeclaredPublicOrSecret(t *testing.T) {
 			t.Errorf(`%s needs the tag setting:"public", "secret", "url" or "file"`, path)
 		}
 	}
-	check("Tenant", reflect.TypeFor[config.Tenant]())
+	check("Tenant", reflect.TypeFor[tenant.Tenant]())
 	for kind, of := range settingsKinds.Rails {
 		check(kind, of)
 	}

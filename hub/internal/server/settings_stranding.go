@@ -39,7 +39,7 @@ func dependenciesOf(ctx context.Context, h *Host) (map[string]dependency, error)
 			all["the account system "+s.ID+" of "+t.ID] = dependency{payment.Place{Tenant: t.ID}, identityOf(s.AccountSystem)}
 		}
 		if t.Scheme == tenant.SchemeMojaloop {
-			add("the scheme", strconv.FormatBool(usesPheeFlows(t)), t.Mojaloop.Hub, fspIDOf(t))
+			add("the scheme", strconv.FormatBool(t.UsesPheeFlows()), t.Mojaloop.Hub, fspIDOf(t))
 		}
 		if t.GSMA.URL != "" {
 			add("the GSMA provider", "", t.GSMA.URL, "")

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/internal/platform/failure"
 )
 
@@ -27,7 +28,7 @@ func TestTenantsBeyondTheLimitCanStayButNotGrow(t *testing.T) {
 
 func TestANodeDoesNotStartWithTooManyTenants(t *testing.T) {
 	var c config.Loaded
-	c.Hub.Tenants = make([]config.Tenant, maxTenants+1)
+	c.Hub.Tenants = make([]tenant.Tenant, maxTenants+1)
 	if err := run(t.Context(), Options{Config: &c}, nil); !failure.IsUsage(err) || !strings.Contains(err.Error(), "at most 1000") {
 		t.Errorf("got %v", err)
 	}

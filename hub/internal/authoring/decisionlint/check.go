@@ -55,7 +55,7 @@ func CheckDeployment(tenants *tenant.Directory, name string, content []byte) err
 	}
 	samples := hooks.Samples()
 	for _, t := range tenants.All() {
-		samples["hook"]["payment"] = withOwnFields(hooks.SampleWith(t.Checks.AccountAttributes, t.FeeIDs()), content)
+		samples["hook"]["payment"] = withOwnFields(hooks.SampleWith(t.ReadAttributes(), t.FeeIDs()), content)
 		uses := decisionUses(t)
 		for _, d := range model.Decisions {
 			use, bound := uses[d.ID]

@@ -32,7 +32,7 @@ func AttributesIn(expression string) (reads []Attribute) {
 // Unlisted describes the attributes that a tenant's hook reads and never gets.
 func Unlisted(t tenant.Tenant, reads []Attribute) (problems []string) {
 	for _, read := range reads {
-		if read.Of == "payment.accountAttributes" && !slices.Contains(t.Checks.AccountAttributes, read.Name) {
+		if read.Of == "payment.accountAttributes" && !slices.Contains(t.ReadAttributes(), read.Name) {
 			problems = append(problems, read.Of+" never has "+read.Name+", because the tenant does not list it in accountAttributes")
 		}
 	}

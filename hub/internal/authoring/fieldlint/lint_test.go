@@ -9,7 +9,6 @@ import (
 	"testing"
 
 	"github.com/payhub/payhub/engine/bpmn"
-	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/authoring/fieldlint"
 	"github.com/payhub/payhub/hub/internal/authoring/moneytask"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
@@ -112,14 +111,14 @@ func TestAnUnmappedResponseSetsNoVariable(t *testing.T) {
 func TestOnlyATenantsOwnHookIsRejected(t *testing.T) {
 	p := process(t, "", `payment.state = "COMMITTED"`)
 	for _, c := range []struct {
-		hooks    contract.RoleHooks
+		hooks    tenant.RoleHooks
 		rejected bool
 	}{
-		{contract.RoleHooks{Screening: []contract.Binding{{Process: "p"}}}, true},
-		{contract.RoleHooks{Screening: []contract.Binding{{Process: "other"}}}, false},
-		{contract.RoleHooks{Notification: []contract.Binding{{Process: "p"}}}, false},
+		{tenant.RoleHooks{Screening: []tenant.Binding{{Process: "p"}}}, true},
+		{tenant.RoleHooks{Screening: []tenant.Binding{{Process: "other"}}}, false},
+		{tenant.RoleHooks{Notification: []tenant.Binding{{Process: "p"}}}, false},
 	} {
-		err := fieldlint.CheckHook(tenant.Tenant{ID: "a", Hooks: contract.Hooks{Payer: c.hooks}}, p)
+		err := fieldlint.CheckHook(tenant.Tenant{ID: "a", Hooks: tenant.Hooks{Payer: c.hooks}}, p)
 		if (err != nil) != c.rejected {
 			t.Errorf("%+v: %v", c, err)
 		}

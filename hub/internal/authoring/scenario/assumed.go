@@ -12,7 +12,7 @@ import (
 
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/orders/starts"
 	"github.com/payhub/payhub/hub/internal/rules/velocity"
 	"github.com/payhub/payhub/internal/payment"
@@ -101,9 +101,9 @@ func (r *run) planStart(ctx context.Context, w *work, request starts.Request, id
 		}
 		return starts.FromLeg(parent, parent.Terms.Owner(), request, id, others)
 	}
-	var tenants []config.Tenant
+	var tenants []tenant.Tenant
 	for _, id := range sortedKeys(r.Setup.Tenants) {
-		tenants = append(tenants, config.Tenant{ID: id, Grants: r.Setup.Tenants[id].Grants})
+		tenants = append(tenants, tenant.Tenant{ID: id, Grants: r.Setup.Tenants[id].Grants})
 	}
 	grants, err := starts.NewGrants(tenants, lease)
 	if err == nil {

@@ -16,8 +16,8 @@ import (
 	"github.com/goccy/go-yaml"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 )
 
 // IsFile reports whether a name is that of a scenario file.
@@ -58,7 +58,7 @@ type testCase struct {
 
 type tenantSpec struct {
 	Scheme   string                 `yaml:"scheme"`
-	Hooks    *contract.Hooks        `yaml:"hooks"`
+	Hooks    *tenant.Hooks          `yaml:"hooks"`
 	Accounts map[string]accountSpec `yaml:"accounts"`
 	Fees     struct {
 		Accounts   map[string]string `yaml:"accounts"`
@@ -70,7 +70,7 @@ type tenantSpec struct {
 	SuspenseAccounts map[string]string `yaml:"suspenseAccounts"`
 	// AccountSystems are the ids of the further ones.
 	AccountSystems []string       `yaml:"accountSystems"`
-	Grants         []config.Grant `yaml:"grants"`
+	Grants         []tenant.Grant `yaml:"grants"`
 
 	// changes are all keys but accounts, as they apply to the hub's settings. It is nil if the file does not name the tenant.
 	changes object
@@ -79,7 +79,7 @@ type tenantSpec struct {
 }
 
 type checksSpec struct {
-	ExchangeRates []money.RateBand `yaml:"exchangeRates"`
+	ExchangeRates []tenant.RateBand `yaml:"exchangeRates"`
 }
 
 // over returns the tenant with what it leaves out taken from another.

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/payhub/payhub/hub/internal/authoring/fieldlint"
-	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/netconf"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 )
 
@@ -38,7 +38,7 @@ var irrelevantSettings = []string{
 // ignoredSettings can change the result of a flow, but not that of a case. Each reports whether it may have mattered to a case.
 var ignoredSettings = map[string]func(*run) bool{
 	"connectors.disabled":    func(r *run) bool { return len(r.settings.Connectors.Disabled) > 0 },
-	"connectors.http.limits": func(r *run) bool { return r.settings.Connectors.HTTP.Limits != config.Limits{} },
+	"connectors.http.limits": func(r *run) bool { return r.settings.Connectors.HTTP.Limits != netconf.Limits{} },
 	"hub.stallTimeout": func(r *run) bool {
 		timeout := r.settings.Hub.StallTimeout
 		waitsForWorker := slices.ContainsFunc(r.open, func(w *work) bool { return w.jobType != "" && !r.hasWorker(w) })

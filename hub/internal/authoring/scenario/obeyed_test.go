@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 )
 
 func TestEverySettingIsObeyedIgnoredWithAWarningOrIrrelevant(t *testing.T) {
@@ -16,7 +17,7 @@ func TestEverySettingIsObeyedIgnoredWithAWarningOrIrrelevant(t *testing.T) {
 	for _, s := range config.Settings() {
 		keys = append(keys, s.Key)
 	}
-	for field := range reflect.TypeFor[config.Tenant]().Fields() {
+	for field := range reflect.TypeFor[tenant.Tenant]().Fields() {
 		keys = append(keys, "tenant."+field.Tag.Get("koanf"))
 	}
 	listed := slices.Concat(obeyedSettings, irrelevantSettings, sortedKeys(ignoredSettings))

@@ -29,7 +29,7 @@ func (r *run) bareHub() Hub {
 	e := executor.New(func(id string) (ams.System, bool) { return systemAt(payment.Place{Tenant: id}) }, nil, executor.Alone{})
 	e.Further = executor.FurtherSystems{At: systemAt, ByTenant: map[string]executor.SystemChooser{}}
 	for id, t := range r.Setup.Tenants {
-		e.Further.ByTenant[id] = tenant.Tenant{Systems: t.systems()}
+		e.Further.ByTenant[id] = tenant.Tenant{AccountSystems: t.systems()}
 	}
 	e.Rails = func(payment.Place) (rail.Rail, bool) { return mockRail{r.places}, true }
 	e.Suspense = func(tenant string, currency money.Currency) string {
@@ -41,9 +41,9 @@ func (r *run) bareHub() Hub {
 	return Hub{Handlers: slices.Concat(e.Handlers(), hooks.Handlers(r.client, r.engine.clock, unlisted))}
 }
 
-func (t tenantSpec) systems() (all []tenant.System) {
+func (t tenantSpec) systems() (all []tenant.FurtherSystem) {
 	for _, id := range t.AccountSystems {
-		all = append(all, tenant.System{ID: id})
+		all = append(all, tenant.FurtherSystem{ID: id, Kind: "http", URL: "https://mock.invalid"})
 	}
 	return all
 }
@@ -54,9 +54,8 @@ func (r *run) directory() (*tenant.Directory, error) {
 		t := r.Setup.Tenants[id]
 		checks := cmp.Or(t.Checks, &checksSpec{})
 		list = append(list, tenant.Tenant{
-			ID: id, Flow: contract.PaymentBetweenAccounts, Scheme: cmp.Or(t.Scheme, tenant.SchemeLocal),
-			AccountSystem: "ledger", Systems: t.systems(),
-			Hooks:  *cmp.Or(t.Hooks, &contract.Hooks{}),
+			ID: id, Scheme: t.Scheme, AccountSystems: t.systems(),
+			Hooks:  *cmp.Or(t.Hooks, &tenant.Hooks{}),
 			Checks: tenant.Checks{ExchangeRates: checks.ExchangeRates},
 			Fees: tenant.Fees{
 				Accounts: t.Fees.Accounts, Rounding: money.Rounding(t.Fees.Rounding), MaxPercent: t.Fees.MaxPercent, MaxFlat: t.Fees.MaxFlat,

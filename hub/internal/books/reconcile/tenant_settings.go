@@ -6,14 +6,14 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/connectors/rail"
-	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/execution/places"
 	"github.com/payhub/payhub/hub/internal/execution/submission"
 	"github.com/payhub/payhub/internal/ops"
 )
 
 // TenantOf returns what a tenant's settings and rails contribute to its reconciliation. The caller adds its account systems.
-func TenantOf(t config.Tenant, zone *time.Location, rails places.Set, submissions *submission.Service) Tenant {
+func TenantOf(t tenant.Tenant, zone *time.Location, rails places.Set, submissions *submission.Service) Tenant {
 	rails = slices.DeleteFunc(slices.Clone(rails), func(c *places.Configured) bool { return c.Place.Tenant != t.ID })
 	s := t.Reconciliation
 	books := Tenant{

@@ -15,9 +15,8 @@ import (
 	"github.com/payhub/payhub/hub/internal/authoring/lint"
 	"github.com/payhub/payhub/hub/internal/cli/flowtest"
 	"github.com/payhub/payhub/hub/internal/cli/kit"
-	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/rules/hooks"
-	"github.com/payhub/payhub/hub/internal/server"
 )
 
 // LintCommand builds `payhub lint`.
@@ -83,17 +82,20 @@ func CheckSettings(files []lint.File, settings string) error {
 	if err != nil {
 		return kit.Failed("lint", "--settings: "+err.Error(), "")
 	}
+	if _, err := tenant.New(loaded.Hub.Tenants...); err != nil {
+		return kit.Failed("lint", "--settings: "+err.Error(), "")
+	}
 	granted, fixed := map[string][]string{}, map[string][]string{}
 	var tenants []lint.Tenant
 	var pinned []string
 	for _, t := range loaded.Hub.Tenants {
-		flows, pins, err := t.BoundFlows()
-		if err != nil {
-			return kit.Failed("lint", "--settings: "+err.Error(), "")
+		pinned = slices.AppendSeq(pinned, maps.Keys(t.Pins()))
+		var binds []string
+		for _, purpose := range t.BoundPurposes() {
+			flow, _ := t.FlowFor(purpose)
+			binds = append(binds, flow)
 		}
-		pinned = slices.AppendSeq(pinned, maps.Keys(pins))
-		binds := slices.Collect(maps.Values(flows))
-		for _, role := range []config.RoleHooks{t.Hooks.Payer, t.Hooks.Payee} {
+		for _, role := range []tenant.RoleHooks{t.Hooks.Payer, t.Hooks.Payee} {
 			for _, entry := range slices.Concat(role.Screening, role.Committed) {
 				binds = append(binds, entry.Process, entry.Decision)
 			}
@@ -101,7 +103,7 @@ func CheckSettings(files []lint.File, settings string) error {
 				binds = append(binds, entry.Process, entry.Decision)
 			}
 		}
-		tenants = append(tenants, lint.Tenant{ID: t.ID, Binds: binds, Attributes: server.AccountAttributes(t)})
+		tenants = append(tenants, lint.Tenant{ID: t.ID, Binds: binds, Attributes: t.ReadAttributes()})
 		for _, g := range t.Grants {
 			if g.Name != "" {
 				granted[g.Process] = append(granted[g.Process], g.Name)

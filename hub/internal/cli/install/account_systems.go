@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/payhub/payhub/hub/internal/config"
+	hubtenant "github.com/payhub/payhub/hub/internal/config/tenant"
 )
 
 // AccountSystems are the HTTP adapters of further account systems.
@@ -27,7 +27,7 @@ type accountSystem struct {
 func (a AccountSystems) validate(tenants []string) error {
 	for _, name := range slices.Sorted(maps.Keys(a.URLs)) {
 		tenant, id, _ := strings.Cut(name, "/")
-		if !slices.Contains(tenants, tenant) || !config.IsSystemID(id) {
+		if !slices.Contains(tenants, tenant) || !hubtenant.IsSystemID(id) {
 			return fmt.Errorf("--account-systems has the name %q: write one of --tenants, a slash, and an id such as loans", name)
 		}
 		u, err := url.Parse(a.URLs[name])

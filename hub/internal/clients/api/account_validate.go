@@ -48,7 +48,7 @@ type validation struct {
 // validateAccount serves POST /accounts/validate/{idName}/{idVal}. The tenant's account system is asked by the tenant's
 // flow; an address that a caller names (amsUrl) is never called. The flow leaves its answer in payeeLookup.
 func (a *API) validateAccount(r *http.Request) reply {
-	if caller, p := a.caller(r, headerHolder); p == nil && caller.PaymentHubEE != nil && r.Header.Get(headerAMSURL) != "" {
+	if caller, p := a.caller(r, headerHolder); p == nil && caller.PaymentHubEE.Enabled && r.Header.Get(headerAMSURL) != "" {
 		return a.validatePaybill(r, caller)
 	}
 	in, p := a.take(r, apiValidation, headerHolder)
@@ -72,7 +72,7 @@ func (a *API) validateAccount(r *http.Request) reply {
 		return refuse(p)
 	}
 	id := transactionID(in.caller.ID, apiValidation, in.callerID)
-	s := validation{in.envelope().Variables(id, a.now()), nil, primary, request.Secondary, in.caller.AccountSystem}
+	s := validation{in.envelope().Variables(id, a.now()), nil, primary, request.Secondary, in.caller.SystemKind()}
 	party := contract.Party{Type: intake.GSMAPartyTypes[strings.ToLower(primary.Key)], ID: primary.Value}
 	s.Payee, s.PayeeTenant, s.PartyIDType, s.PartyID = party, in.caller.ID, party.Type, party.ID
 	s.Amount, s.Currency, s.DestinationFSP = sum, sum.Currency, in.caller.ID
@@ -86,7 +86,7 @@ func (a *API) validateAccount(r *http.Request) reply {
 	}
 	begun.body = Validated{
 		TransactionID: id, Institution: in.caller.ID, Amount: sum.Value, Currency: sum.Currency, MSISDN: request.phone(primary),
-		Reconciled: found.Outcome == contract.Done, AMSName: in.caller.AccountSystem, Error: notReconciled(found),
+		Reconciled: found.Outcome == contract.Done, AMSName: in.caller.SystemKind(), Error: notReconciled(found),
 	}
 	return begun
 }

@@ -56,8 +56,9 @@ func newHubAt(t testing.TB, now func() time.Time, options ...api.Option) *hub {
 	e, client := newEngine(t)
 	tenants, err := tenant.New(
 		tenant.Tenant{
-			ID: "greenbank", Flow: "local-transfer", Scheme: tenant.SchemeLocal, AccountSystem: "ledger", DefaultPayee: "bluebank",
+			ID: "greenbank", DefaultPayee: "bluebank",
 			Flows: map[string]string{
+				tenant.PurposeTransfer:           "local-transfer",
 				tenant.PurposeTransactionRequest: "request-to-pay", tenant.PurposeCollection: "{scheme}_flow_{ams}-{dfspid}",
 				tenant.PurposeGSMATransfer: "gsma_base_transaction-{dfspid}", tenant.PurposeGSMADeposit: "gsma_deposit-{dfspid}",
 				tenant.PurposeGSMATransaction: "{subType}_{type}_{amsName}-{dfspid}", tenant.PurposePartyRegistration: "PartyRegistration-{dfspid}",
@@ -66,14 +67,19 @@ func newHubAt(t testing.TB, now func() time.Time, options ...api.Option) *hub {
 				tenant.PurposePartyHolder: "mojaloop-party-holder",
 			},
 		},
-		tenant.Tenant{ID: "bluebank", Flow: "local-transfer", Scheme: tenant.SchemeLocal, AccountSystem: "ledger"},
+		tenant.Tenant{ID: "bluebank", Flows: map[string]string{tenant.PurposeTransfer: "local-transfer"}},
 		tenant.Tenant{
-			ID: "oldbank", Flow: "local-transfer", Scheme: tenant.SchemeLocal, AccountSystem: "ledger", DefaultPayee: "bluebank", ConflictStatus: 400, LatePolicy: contract.LateBook,
+			ID: "oldbank", DefaultPayee: "bluebank",
+			Flows: map[string]string{ // An empty id replaces a default.
+				tenant.PurposeTransfer: "local-transfer", tenant.PurposeTransactionRequest: "", tenant.PurposePartyRegistration: "",
+				tenant.PurposeAccountValidation: "",
+			},
+			ConflictStatus: 400, LatePolicy: contract.LateBook,
 		},
 		tenant.Tenant{
-			ID: "patientbank", Flow: "local-transfer", Scheme: tenant.SchemeLocal, AccountSystem: "ledger", DefaultPayee: "bluebank",
-			Flows: map[string]string{tenant.PurposeTransactionRequest: "request-to-pay"},
-			Times: contract.Times{Answer: contract.Span(45 * time.Second), Consent: contract.Span(10 * time.Minute), Transfer: contract.Seconds(20 * time.Second)},
+			ID: "patientbank", DefaultPayee: "bluebank",
+			Flows: map[string]string{tenant.PurposeTransfer: "local-transfer", tenant.PurposeTransactionRequest: "request-to-pay"},
+			Times: tenant.Times{AnswerTime: 45 * time.Second, ConsentTime: 10 * time.Minute, TransferTimeout: 20 * time.Second},
 		},
 	)
 	if err != nil {

@@ -47,7 +47,7 @@ func (a *API) createBatch(r *http.Request) reply {
 	if p != nil {
 		return refuse(p)
 	}
-	if len(file.content) == 0 && caller.PaymentHubEE != nil {
+	if len(file.content) == 0 && caller.PaymentHubEE.Enabled {
 		return refuse(noFile())
 	}
 	if p := a.verify(r, caller, file.signed(a.verifiers[caller.ID])); p != nil {

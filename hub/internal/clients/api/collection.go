@@ -70,8 +70,8 @@ func (a *API) collect(r *http.Request) reply {
 	onRail := routed != "" || in.caller.HasRail(scheme)
 	request, order, own := readCollection(&in, onRail)
 	order.Via, order.RoutedRail = scheme, routed
-	if site := in.caller.PaymentHubEE; site != nil && !onRail {
-		order.Channel.Dialect = site.Collection(in.body, order.Payer.ID, order.Amount, scheme, order.Channel.AccountSystem)
+	if site := in.caller.PaymentHubEE; site.Enabled && !onRail {
+		order.Channel.Dialect = site.Dialect().Collection(in.body, order.Payer.ID, order.Amount, scheme, order.Channel.AccountSystem)
 	}
 	answer := warnOfUnread(a.submit(r, in, order, collectionNames), in.body, own, request, instructionFields{}, collectionPayer{})
 	if order.Confirm {

@@ -23,7 +23,7 @@ func ResponseSigners(signers map[string]*signature.Signer) Option {
 // write sends a response. The class by which Payment Hub EE's callers read an error cannot be constructed with errorParameters.
 func (a *API) write(w http.ResponseWriter, r *http.Request, status int, body any) error {
 	caller, _ := a.tenants.Get(cmp.Or(r.Header.Get(headersTenant[0]), r.Header.Get(headersTenant[1])))
-	if p, isProblem := body.(*Problem); isProblem && caller.PaymentHubEE != nil {
+	if p, isProblem := body.(*Problem); isProblem && caller.PaymentHubEE.Enabled {
 		p.Parameters = nil
 	}
 	text, err := json.Marshal(body)
@@ -47,7 +47,7 @@ var repeatedData = []string{contract.VarTenant, "clientCorrelationId", "currency
 
 // addDialect gives the flow of a GSMA transaction each entry of its customData as a variable.
 func addDialect(in *posted, o *intake.Order) {
-	variables := in.caller.PaymentHubEE.Transaction(in.body, in.caller.ID)
+	variables := in.caller.PaymentHubEE.Dialect().Transaction(in.body, in.caller.ID)
 	for _, d := range o.Channel.CustomData {
 		switch {
 		case slices.Contains(repeatedData, d.Key):
@@ -76,7 +76,7 @@ func (a *API) validatePaybill(r *http.Request, caller tenant.Tenant) reply {
 	if p != nil {
 		return refuse(p)
 	}
-	verdict, err := caller.PaymentHubEE.ValidatePaybill(r.Context(), caller.ID, r.Header.Get(headerAMS), body)
+	verdict, err := caller.PaymentHubEE.Dialect().ValidatePaybill(r.Context(), caller.ID, r.Header.Get(headerAMS), body)
 	switch {
 	case errors.Is(err, dialect.ErrNoValidator):
 		return refuse(problem(http.StatusBadRequest, codeFormat, headerAMS+" "+err.Error()).at(headerAMS))

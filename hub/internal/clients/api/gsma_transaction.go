@@ -61,7 +61,7 @@ func (a *API) gsmaTransaction(r *http.Request) reply {
 	}
 	order.Kind, order.API, order.Via = payment.KindTransfer, apiGSMATransaction, one(r, v, headerPayee)
 	order.Channel.GSMA = &intake.GSMA{Purpose: tenant.PurposeGSMATransaction, Type: g.Type, SubType: g.SubType, AMSName: ams}
-	if in.caller.PaymentHubEE != nil {
+	if in.caller.PaymentHubEE.Enabled {
 		addDialect(&in, &order)
 	}
 	return a.submit(r, in, order, gsmaNames(headerPayee))
@@ -69,7 +69,7 @@ func (a *API) gsmaTransaction(r *http.Request) reply {
 
 // namedParty takes the first identifier of a list.
 func namedParty(in *posted, field string, all []GSMAParty) (party contract.Party) {
-	v, mayBeHashed := &in.mistakes, in.caller.PaymentHubEE != nil && field == "payer" // M-PESA conceals a paybill's payer
+	v, mayBeHashed := &in.mistakes, in.caller.PaymentHubEE.Enabled && field == "payer" // M-PESA conceals a paybill's payer
 	if len(all) == 0 {
 		v.add(codeMissing, field, "is missing: a list of {partyIdType, partyIdIdentifier}")
 		return party

@@ -111,7 +111,7 @@ func (in *posted) headers(r *http.Request) {
 	v := &in.mistakes
 	in.callerID = correlation(r, v)
 	if in.callback = oneUpTo(callback.MaxURL, r, v, headersCallback...); in.callback != "" {
-		policy := callback.Policy{Hosts: in.caller.CallbackHosts, Private: in.caller.CallbackPrivate}
+		policy := callback.Policy{Hosts: in.caller.Callbacks.Hosts, Private: in.caller.Callbacks.Private}
 		if err := policy.Check(in.callback); err != nil {
 			v.add(codeFormat, headerCallback, "%s", strings.TrimPrefix(err.Error(), "this address "))
 		}
@@ -124,7 +124,7 @@ func (in *posted) headers(r *http.Request) {
 func (a *API) verify(r *http.Request, caller tenant.Tenant, body []byte) *Problem {
 	verifier := a.verifiers[caller.ID]
 	if verifier == nil {
-		if mode := signature.Scheme(caller.SignatureMode); mode != "" && mode != signature.Off {
+		if mode := signature.Scheme(caller.Signature.Mode); mode != "" && mode != signature.Off {
 			return internal("this tenant's signature keys are not loaded; nothing was started")
 		}
 		return nil

@@ -13,7 +13,7 @@ func findImported(
 ) (Transfer, *Problem) {
 	row, err := find(ctx, caller.ID, name)
 	if err != nil {
-		return Transfer{}, readProblem(ctx, err, caller.Flow)
+		return Transfer{}, readProblem(ctx, err, caller.Flow())
 	}
 	t := Transfer{TransactionID: row.TransactionID, TransferID: row.TransactionID}
 	t.State, t.Error = channelState(row.Status())

@@ -35,7 +35,7 @@ func (a *API) findOld(ctx context.Context, caller tenant.Tenant, id string) (Tra
 		t, err = a.oldRequest(ctx, caller.ID, id)
 	}
 	if err != nil {
-		return Transfer{}, readProblem(ctx, err, caller.Flow)
+		return Transfer{}, readProblem(ctx, err, caller.Flow())
 	}
 	return t, nil
 }
@@ -46,14 +46,14 @@ func (a *API) findOldByKey(ctx context.Context, caller tenant.Tenant, apis []str
 		first := transactionID(caller.ID, api, callerID)
 		id, err := a.intake().BoundID(ctx, caller.ID, first)
 		if err != nil {
-			return Transfer{}, readProblem(ctx, err, caller.Flow)
+			return Transfer{}, readProblem(ctx, err, caller.Flow())
 		}
 		if id != first {
 			return a.find(ctx, caller, []string{api}, func(string) string { return id })
 		}
 		use, err := a.orders.Archive.LatestUse(ctx, first)
 		if err != nil {
-			return Transfer{}, readProblem(ctx, err, caller.Flow)
+			return Transfer{}, readProblem(ctx, err, caller.Flow())
 		}
 		if use.ID != "" {
 			return a.findAny(ctx, caller, use.ID)

@@ -71,7 +71,7 @@ func (a *API) findAny(ctx context.Context, caller tenant.Tenant, id string) (Tra
 		return a.findOld(ctx, caller, id)
 	}
 	if err != nil {
-		return Transfer{}, readProblem(ctx, err, caller.Flow)
+		return Transfer{}, readProblem(ctx, err, caller.Flow())
 	}
 	return found.answer, nil
 }
@@ -90,7 +90,7 @@ func (a *API) find(ctx context.Context, caller tenant.Tenant, apis []string, id 
 			continue
 		}
 		if err != nil {
-			return Transfer{}, readProblem(ctx, err, caller.Flow)
+			return Transfer{}, readProblem(ctx, err, caller.Flow())
 		}
 		return found.answer, nil
 	}

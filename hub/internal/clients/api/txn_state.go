@@ -53,7 +53,7 @@ func (a *API) txnState(r *http.Request) (shown reply) {
 	if p != nil && p.status == http.StatusNotFound && kind != "transactionsReq" {
 		switch id, err := refund.ByKey(r.Context(), a.engine, caller.ID, callerID); {
 		case err != nil:
-			p = engineProblem(r.Context(), err, caller.Flow)
+			p = engineProblem(r.Context(), err, caller.Flow())
 		case id != "":
 			t, p = waiting.find(r.Context(), caller, []string{apiRefund}, func(string) string { return id })
 		}

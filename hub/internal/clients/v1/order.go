@@ -121,11 +121,11 @@ func (p PaymentRequest) order(e intake.Envelope, d directory.Directory) intake.O
 // routedRail returns the rail of a collection that names none of the tenant's.
 func routedRail(o intake.Order) (string, error) {
 	if o.Payer.FSP != "" {
-		return "", rest.Invalid("from.institution", "of a collection must be absent, or one of the rails %v", o.Tenant.Rails)
+		return "", rest.Invalid("from.institution", "of a collection must be absent, or one of the rails %v", o.Tenant.RailIDs())
 	}
 	rail := intake.CollectionRail(o.Tenant, o.Payer, o.Amount.Currency, false)
 	if rail == "" {
-		return "", rest.Invalid("from.institution", "is required, because no route matches the payer; the rails are %v", o.Tenant.Rails)
+		return "", rest.Invalid("from.institution", "is required, because no route matches the payer; the rails are %v", o.Tenant.RailIDs())
 	}
 	return rail, nil
 }

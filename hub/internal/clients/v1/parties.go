@@ -93,7 +93,7 @@ func (h parties) lookUp(ctx context.Context, caller tenant.Tenant, party public.
 	}
 	holder, err := h.Tenants.Payee(caller, id, at)
 	if err != nil {
-		return lookup.Result{}, rest.Invalid("institution", "must be a tenant of this hub, or one of the rails %v", caller.Rails)
+		return lookup.Result{}, rest.Invalid("institution", "must be a tenant of this hub, or one of the rails %v", caller.RailIDs())
 	}
 	isOwn := at == caller.ID || at == "" && id.Type == partyid.Account
 	if caller.Scheme == tenant.SchemeMojaloop && !isOwn {

@@ -57,7 +57,7 @@ func newCluster(t *testing.T, server *ledgertest.Postgres, nodes int) *cluster {
 	}))
 	t.Cleanup(receiver.Close)
 	c.url, c.exporter = receiver.URL, c.open(address)
-	tenants, err := tenant.New(tenant.Tenant{ID: "green", Flow: "f", Scheme: tenant.SchemeLocal, AccountSystem: "a", CallbackPrivate: true})
+	tenants, err := tenant.New(tenant.Tenant{ID: "green", Callbacks: tenant.Callbacks{Private: true}})
 	must(t, err)
 	for range nodes {
 		store := c.open(c.proxy.URL)

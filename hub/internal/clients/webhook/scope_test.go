@@ -38,7 +38,7 @@ func newKeyedWebhook(t *testing.T, reach auth.Reach) *keyedWebhook {
 	k.engine = &journals{store: store, now: time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC), entries: map[int64][]sdk.JournalEntry{}}
 	receiver := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { k.received.Add(1) }))
 	t.Cleanup(receiver.Close)
-	tenants, err := tenant.New(tenant.Tenant{ID: "green", Flow: "f", Scheme: tenant.SchemeLocal, AccountSystem: "a", CallbackPrivate: true})
+	tenants, err := tenant.New(tenant.Tenant{ID: "green", Callbacks: tenant.Callbacks{Private: true}})
 	must(t, err)
 	service := New(Config{
 		Engine: k.engine, Store: store, Tenants: tenants, Key: Key("key"), Log: slog.New(slog.DiscardHandler),

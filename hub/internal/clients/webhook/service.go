@@ -181,7 +181,7 @@ func (c *Config) queueOf(w webhook) ops.WebhookQueue {
 // policy returns a tenant's rules for the addresses of callbacks.
 func (c *Config) policy(tenant string) (callback.Policy, bool) {
 	t, known := c.Tenants.Get(tenant)
-	return callback.Policy{Hosts: t.CallbackHosts, Private: t.CallbackPrivate}, known
+	return callback.Policy{Hosts: t.Callbacks.Hosts, Private: t.Callbacks.Private}, known
 }
 
 // obstacle explains why this node sends nothing to a webhook; empty if it does.

@@ -17,9 +17,8 @@ var wildcards = strings.NewReplacer("{scheme}", "*", "{ams}", "*", "{subType}", 
 // Binders returns the bindings of a process. Of those with placeholders, only the ones that spell out most of its id count.
 func (d *Directory) Binders(processID string) (binders []Binder) {
 	longest := 1 // Placeholders alone name no process.
-	for _, id := range d.ids {
-		t, _ := d.Get(id)
-		for _, purpose := range t.Bound {
+	for _, t := range d.All() {
+		for _, purpose := range t.BoundPurposes() {
 			flow, _ := t.FlowFor(purpose)
 			pattern := wildcards.Replace(flow)
 			length := len(pattern) - strings.Count(pattern, "*")

@@ -3,6 +3,8 @@ package tenant
 import (
 	"slices"
 	"testing"
+
+	"github.com/payhub/payhub/flows/contract"
 )
 
 func TestAProcessBelongsToItsMostSpecificBindings(t *testing.T) {
@@ -10,19 +12,17 @@ func TestAProcessBelongsToItsMostSpecificBindings(t *testing.T) {
 		PurposeCollection: "{scheme}_flow_{ams}-{dfspid}", PurposeGSMATransaction: "{subType}_{type}_{amsName}-{dfspid}",
 		PurposeGSMADeposit: "deposit", PurposeGSMATransfer: "{type}",
 	}
-	purposes := []string{PurposeCollection, PurposeGSMATransaction, PurposeGSMADeposit, PurposeGSMATransfer}
-	d := &Directory{ids: []string{"bank", "green-bank"}}
-	d.tenants.Store(&map[string]Tenant{
-		"bank":       {ID: "bank", Flow: "default", Flows: bound, Bound: purposes},
-		"green-bank": {ID: "green-bank", Flow: "default", Flows: bound, Bound: purposes},
-	})
+	d, err := New(Tenant{ID: "bank", Flows: bound}, Tenant{ID: "green-bank", Flows: bound})
+	if err != nil {
+		t.Fatal(err)
+	}
 	for process, want := range map[string][]string{
-		"mpesa_flow_roster-bank":       {"bank collection"},
-		"mpesa_flow_roster-green-bank": {"green-bank collection"},
-		"inbound_transfer_roster-bank": {"bank gsma-transaction"},
-		"deposit":                      {"bank gsma-deposit", "green-bank gsma-deposit"},
-		"default":                      nil,
-		"":                             nil,
+		"mpesa_flow_roster-bank":        {"bank collection"},
+		"mpesa_flow_roster-green-bank":  {"green-bank collection"},
+		"inbound_transfer_roster-bank":  {"bank gsma-transaction"},
+		"deposit":                       {"bank gsma-deposit", "green-bank gsma-deposit"},
+		contract.PaymentBetweenAccounts: nil,
+		"":                              nil,
 	} {
 		var got []string
 		for _, b := range d.Binders(process) {

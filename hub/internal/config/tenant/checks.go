@@ -6,21 +6,29 @@ import (
 	"github.com/payhub/payhub/flows/contract/money"
 )
 
-// Checks are the bounds of a tenant's flows and callers.
+// Checks are a tenant's guards against mistakes in flows and hooks.
 type Checks struct {
-	// ExchangeRates bound the rates of the exchanges that flows add.
-	ExchangeRates []money.RateBand
-	// AccountAttributes are the only ones that a hook may read.
-	AccountAttributes []string
-	// ReservedSuspense has the suspense accounts, by currency, whose money only an operator may refund.
-	ReservedSuspense map[string]string
+	// ExchangeRates bound the rates of the exchanges that flows add. Any other exchange is rejected.
+	ExchangeRates []RateBand `koanf:"exchangeRates"`
+}
+
+// RateBand bounds the rate between two currencies.
+type RateBand struct {
+	// From is the payer's currency.
+	From string `koanf:"from" identity:"true"`
+	// To is the payee's currency.
+	To string `koanf:"to" identity:"true"`
+	// Min is the least that one unit of the payer's currency buys, e.g. "120".
+	Min string `koanf:"min"`
+	// Max is the most that it buys, e.g. "140".
+	Max string `koanf:"max"`
 }
 
 // BandsFrom returns the bands of the exchanges out of a currency.
 func (c Checks) BandsFrom(currency string) (bands []money.RateBand) {
 	for _, band := range c.ExchangeRates {
 		if band.From == currency {
-			bands = append(bands, band)
+			bands = append(bands, money.RateBand(band))
 		}
 	}
 	return bands
@@ -29,7 +37,7 @@ func (c Checks) BandsFrom(currency string) (bands []money.RateBand) {
 func (c Checks) check() error {
 	seen := map[string]bool{}
 	for i, band := range c.ExchangeRates {
-		if err := band.Validate(); err != nil {
+		if err := money.RateBand(band).Validate(); err != nil {
 			return fmt.Errorf("checks.exchangeRates: entry %d: %w", i+1, err)
 		}
 		pair := band.From + " to " + band.To

@@ -11,16 +11,18 @@ import (
 
 // Fees are a tenant's rules for fees.
 type Fees struct {
-	// Accounts are the accounts that fees are credited to, by currency.
-	Accounts map[string]string
-	Rounding money.Rounding
-	// Refundable lets a refund that another tenant makes return them.
-	Refundable bool
-	// RefundableByLimitedKeys lets a key that is limited to accounts return them.
-	RefundableByLimitedKeys bool
-	// MaxPercent and MaxFlat are the settings of [Fees.Bound]. MaxPercent is 0 for the default.
-	MaxPercent int
-	MaxFlat    map[string]string
+	// Accounts maps currencies to the accounts that fees are credited to, e.g. USD: fees-usd. Other currencies use hooks.payer.feeAccount.
+	Accounts map[string]string `koanf:"accounts"`
+	// Rounding rounds a fee to its currency's minor unit: half-up (the default), half-even, up or down.
+	Rounding money.Rounding `koanf:"rounding"`
+	// Refundable lets a refund that another tenant makes with returnFees debit this tenant's fee accounts.
+	Refundable bool `koanf:"refundable"`
+	// RefundableByLimitedKeys lets a key that is limited to accounts refund with returnFees, which debits the tenant's fee accounts.
+	RefundableByLimitedKeys bool `koanf:"refundableByLimitedKeys"`
+	// MaxPercent rejects a payment whose fees exceed this share of its amount, from 1 to 100. 0 is 25.
+	MaxPercent int `koanf:"maxPercent"`
+	// MaxFlat maps currencies to a bound that applies where it is higher than that of maxPercent, e.g. USD: "5.00".
+	MaxFlat map[string]string `koanf:"maxFlat"`
 }
 
 const defaultMaxFeePercent = 25
@@ -35,14 +37,17 @@ func (t Tenant) FeeAccount(currency string) string {
 	return cmp.Or(t.Fees.Accounts[currency], t.Hooks.Payer.FeeAccount)
 }
 
-// IsFeeAccount reports whether an account gets any of the tenant's fees.
-func (t Tenant) IsFeeAccount(account string) bool {
+// FeeAccounts lists the accounts that get the tenant's fees. An unset one is empty.
+func (t Tenant) FeeAccounts() []string {
 	accounts := slices.AppendSeq([]string{t.Hooks.Payer.FeeAccount}, maps.Values(t.Fees.Accounts))
 	for _, entry := range slices.Concat(t.Hooks.Payer.Fees, t.Hooks.Payee.Fees) {
 		accounts = slices.AppendSeq(accounts, maps.Values(entry.Accounts))
 	}
-	return slices.Contains(accounts, account)
+	return accounts
 }
+
+// IsFeeAccount reports whether an account gets any of the tenant's fees.
+func (t Tenant) IsFeeAccount(account string) bool { return slices.Contains(t.FeeAccounts(), account) }
 
 func (f Fees) check() error {
 	if !f.Rounding.Valid() {

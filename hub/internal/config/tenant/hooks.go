@@ -12,10 +12,61 @@ import (
 	"github.com/payhub/payhub/internal/payment"
 )
 
+// Hooks are a tenant's bindings for screening, fees and limits, further payments, and notification.
+type Hooks struct {
+	// Payer applies to the payments of its customers.
+	Payer RoleHooks `koanf:"payer"`
+	// Payee applies to the payments to its customers.
+	Payee RoleHooks `koanf:"payee"`
+	// Flows lists the custom flows that run the hooks. A payment with a screening or fees hook is rejected in any other custom flow.
+	Flows []string `koanf:"flows"`
+}
+
+// RoleHooks are the hooks of one side of a payment. Each takes one entry, or a list of at most 16.
+type RoleHooks struct {
+	// Screening allows or rejects a payment before money is held.
+	Screening contract.Entries[Binding] `koanf:"screening"`
+	// Fees applies limits and sets fees. The payee's side has at most one entry.
+	Fees contract.Entries[FeesBinding] `koanf:"fees"`
+	// Committed are processes that are started once a payment is COMMITTED, and that may use named grants.
+	Committed contract.Entries[Binding] `koanf:"committed"`
+	// Notification are processes that are started with a payment's outcome.
+	Notification contract.Entries[Binding] `koanf:"notification"`
+	// FeeAccount is the account in the payer's account system that fees are credited to.
+	FeeAccount string `koanf:"feeAccount" yaml:"feeAccount"`
+}
+
+// Binding names a process or a decision.
+type Binding struct {
+	// Process is the id of a BPMN process.
+	Process string `koanf:"process"`
+	// Decision is the id of a DMN decision.
+	Decision string `koanf:"decision"`
+}
+
+// FeesBinding names the process or the decision of a fees hook.
+type FeesBinding struct {
+	// Process is the id of a BPMN process.
+	Process string `koanf:"process"`
+	// Decision is the id of a DMN decision.
+	Decision string `koanf:"decision"`
+	// Refunds lets the hook charge a refund too. Without it the hook can reject a refund, and its fee is not charged.
+	Refunds bool `koanf:"refunds"`
+	// ID names the fee's leg. It is tariff by default, and payeetariff on the payee's side.
+	ID string `koanf:"id"`
+	// Accounts maps currencies to the accounts that this fee is credited to, in place of fees.accounts.
+	Accounts map[string]string `koanf:"accounts"`
+}
+
+// Commits reports whether a process is a committed hook of the side.
+func (h RoleHooks) Commits(process string) bool {
+	return slices.Contains(h.Committed, Binding{Process: process})
+}
+
 // maxHookEntries bounds a list, because every job of a payment carries its hooks.
 const maxHookEntries = 16
 
-func (t Tenant) hooksOf(role string) contract.RoleHooks {
+func (t Tenant) hooksOf(role string) RoleHooks {
 	if role == contract.RolePayee {
 		return t.Hooks.Payee
 	}
@@ -23,17 +74,17 @@ func (t Tenant) hooksOf(role string) contract.RoleHooks {
 }
 
 // FeesEntry returns the entry of one of the tenant's fees hooks.
-func (t Tenant) FeesEntry(call contract.HookCall) contract.FeesBinding {
+func (t Tenant) FeesEntry(call contract.HookCall) FeesBinding {
 	for _, entry := range t.hooksOf(call.Role).Fees {
 		if feeID(entry, call.Role) == call.FeeID {
 			return entry
 		}
 	}
-	return contract.FeesBinding{}
+	return FeesBinding{}
 }
 
 // feeID returns the [contract.HookCall.FeeID] of an entry.
-func feeID(entry contract.FeesBinding, role string) string {
+func feeID(entry FeesBinding, role string) string {
 	if entry.ID == contract.DefaultFeeID(role) {
 		return ""
 	}
@@ -68,17 +119,17 @@ func (t Tenant) BoundHooks(role string) (bound []contract.HookCall) {
 		}
 	}
 	for _, entry := range h.Screening {
-		add(contract.HookCall{Hook: contract.HookScreening, Binding: entry})
+		add(contract.HookCall{Hook: contract.HookScreening, Binding: contract.Binding(entry)})
 	}
 	for _, entry := range h.Fees {
 		binding := contract.Binding{Process: entry.Process, Decision: entry.Decision}
 		add(contract.HookCall{Hook: contract.HookFees, Binding: binding, FeeID: feeID(entry, role)})
 	}
 	for _, entry := range h.Committed {
-		add(contract.HookCall{Hook: contract.HookCommitted, Binding: entry})
+		add(contract.HookCall{Hook: contract.HookCommitted, Binding: contract.Binding(entry)})
 	}
 	for _, entry := range h.Notification {
-		add(contract.HookCall{Hook: contract.HookNotification, Binding: entry})
+		add(contract.HookCall{Hook: contract.HookNotification, Binding: contract.Binding(entry)})
 	}
 	return bound
 }
@@ -93,9 +144,9 @@ func (t Tenant) checkHooks() error {
 	var feeIDs []string
 	for _, role := range []string{contract.RolePayer, contract.RolePayee} {
 		h := t.hooksOf(role)
-		var fees []contract.Binding
+		var fees []Binding
 		for _, entry := range h.Fees {
-			fees = append(fees, contract.Binding{Process: entry.Process, Decision: entry.Decision})
+			fees = append(fees, Binding{Process: entry.Process, Decision: entry.Decision})
 		}
 		err := cmp.Or(
 			checkEntries(contract.HookScreening, h.Screening), checkEntries(contract.HookFees, fees),
@@ -111,7 +162,7 @@ func (t Tenant) checkHooks() error {
 	return nil
 }
 
-func checkEntries(hook string, entries []contract.Binding) error {
+func checkEntries(hook string, entries []Binding) error {
 	if len(entries) > maxHookEntries {
 		return fmt.Errorf("%s has %d entries, and takes at most %d", hook, len(entries), maxHookEntries)
 	}
@@ -121,7 +172,7 @@ func checkEntries(hook string, entries []contract.Binding) error {
 			return fmt.Errorf("%s names both a process and a decision: remove one", hook)
 		case entry.Decision != "" && !(contract.HookCall{Hook: hook}).IsCheck():
 			return fmt.Errorf("%s must name a process, not a decision", hook)
-		case entry == contract.Binding{} && len(entries) > 1: // A single empty entry leaves the hook unbound.
+		case entry == Binding{} && len(entries) > 1: // A single empty entry leaves the hook unbound.
 			return fmt.Errorf("%s: entry %d names no process or decision", hook, i+1)
 		case hook != contract.HookFees && slices.Contains(entries[:i], entry):
 			return fmt.Errorf("%s names %q twice", hook, entry.Process+entry.Decision)
@@ -131,7 +182,7 @@ func checkEntries(hook string, entries []contract.Binding) error {
 }
 
 // checkFee validates the keys that only a fees hook has. taken has the ids of the tenant's earlier fees.
-func checkFee(entry contract.FeesBinding, role string, taken []string) error {
+func checkFee(entry FeesBinding, role string, taken []string) error {
 	id := cmp.Or(entry.ID, contract.DefaultFeeID(role))
 	switch {
 	case slices.Contains(taken, id):

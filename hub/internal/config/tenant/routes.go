@@ -11,16 +11,18 @@ import (
 	"github.com/payhub/payhub/internal/payment/partyid"
 )
 
-// Route sends the payments whose caller names no institution to rails.
+// Route sends the payments whose caller names no institution to rails. The one with the longest matching prefix applies.
 type Route struct {
-	// Prefix begins the payee's phone number, without a plus sign. Currency is that of the payment. An empty one matches all.
-	Prefix, Currency string
-	// Rails are tried in order.
-	Rails []string
-	// Decision may return other rails for a payment.
-	Decision string
-	// Collections makes it a route for collections only. Prefix then begins the payer's number.
-	Collections bool
+	// Prefix begins the payee's phone number, such as "2547"; empty matches every payee.
+	Prefix string `koanf:"prefix"`
+	// Currency is that of the payment; empty matches all.
+	Currency string `koanf:"currency"`
+	// Rails are tried in order. The next one is tried only if the payout was not sent, or was rejected by the rail.
+	Rails []string `koanf:"rails"`
+	// Decision is the id of a DMN decision that may return other rails for a payment.
+	Decision string `koanf:"decision"`
+	// Collections makes it a route for collections only, by the payer's number. It has one rail, and precedes the default scheme mpesa.
+	Collections bool `koanf:"collections"`
 }
 
 // MayReachStranger reports whether a payee needs its institution although the route matches it. Without a bank code, an identifier that is
@@ -89,7 +91,7 @@ func (t Tenant) checkRoutes() error {
 			err = errors.New("a route for collections has one of the tenant's rails, and no decision")
 		}
 		if err != nil {
-			return fmt.Errorf("tenant %q: route %d: %w", t.ID, i+1, err)
+			return fmt.Errorf("route %d: %w", i+1, err)
 		}
 	}
 	return nil

@@ -1,23 +1,16 @@
-// Package tenant says who pays and is paid through this hub: each tenant is an institution (a DFSP) with its flow, its
-// scheme and its account system.
+// Package tenant defines the settings of the institutions that a hub serves, the rules for them, and their directory.
 package tenant
 
 import (
 	"cmp"
-	"errors"
-	"fmt"
-	"maps"
-	"net/http"
-	"reflect"
-	"regexp"
+	"log/slog"
 	"slices"
 	"strings"
-	"sync/atomic"
+	"sync"
+	"time"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/internal/payment/partyid"
-	"github.com/payhub/payhub/internal/phee/dialect"
-	"github.com/payhub/payhub/internal/phee/observer"
+	"github.com/payhub/payhub/hub/internal/config/phee"
 )
 
 // The schemes.
@@ -26,257 +19,183 @@ const (
 	SchemeMojaloop = "mojaloop" // a Mojaloop switch stands between institutions
 )
 
-// The purposes that flows are started for.
-const (
-	PurposeTransfer           = "payment-transfer"        // POST /channel/transfer
-	PurposeTransactionRequest = "transaction-request"     // POST /channel/transactionRequest
-	PurposeCollection         = "collection"              // POST /channel/collection
-	PurposeGSMATransfer       = "gsma-transfer"           // POST /channel/gsma/transfer
-	PurposeGSMADeposit        = "gsma-deposit"            // POST /channel/gsma/deposit
-	PurposeGSMATransaction    = "gsma-transaction"        // POST /channel/gsma/transaction
-	PurposePartyRegistration  = "party-registration"      // POST /channel/partyRegistration
-	PurposeBulkRegistration   = "party-bulk-registration" // POST /channel/partyRegistration/bulk
-	PurposePartyRemoval       = "party-removal"           // POST /channel/partyRegistration/removal
-	PurposePartyHolder        = "party-holder"            // POST /channel/partyRegistration/holder
-	PurposeAccountValidation  = "account-validation"      // POST /accounts/validate/…
-	PurposeRefund             = "refund"                  // a transfer back, linked to the first one
-	PurposePayout             = "payout"                  // POST /channel/transfer to a party on a rail
-	PurposeRailCollection     = "rail-collection"         // POST /channel/collection through a rail
-	PurposeIncoming           = "incoming-payment"        // money that has arrived on a rail
-	PurposeIncomingTransfer   = "incoming-transfer"       // POST /transfers of a Mojaloop scheme, for a flow with legs
-)
-
-// Purposes lists every purpose.
-func Purposes() []string {
-	return []string{
-		PurposeTransfer, PurposeTransactionRequest, PurposeCollection, PurposeGSMATransfer, PurposeGSMADeposit,
-		PurposeGSMATransaction, PurposePartyRegistration, PurposeBulkRegistration, PurposePartyRemoval, PurposePartyHolder,
-		PurposeAccountValidation, PurposeRefund, PurposePayout, PurposeRailCollection, PurposeIncoming, PurposeIncomingTransfer,
-	}
-}
-
-// Tenant is one institution. Its ID is what callers send as Platform-TenantId and what other institutions name it by
-// (fspId).
+// Tenant is one institution that pays and is paid through this hub. Only its ID is needed: the rest of a tenant of the
+// local scheme has defaults.
 type Tenant struct {
-	ID            string
-	Flow          string // process id of the flow that pays; see package flows
-	Scheme        string // SchemeLocal or SchemeMojaloop
-	AccountSystem string // kind of its account system, e.g. ledger
-
-	// Bound are the purposes whose flow its settings name. The others have the default.
-	Bound []string
-	// Fees are the rules for the fees that its hooks and flows add.
-	Fees Fees
-	// Checks guard against mistakes in its flows and hooks.
-	Checks Checks
-	// Systems are its account systems beside the default one.
-	Systems []System
-	// CollectionKeys maps the keys of an account in POST /channel/collection to the name of its system. Nil means Payment Hub EE's two.
-	CollectionKeys map[string]string
-	// Jobs declares its own job types in flows without legs.
-	Jobs []observer.Declaration
-	// PaymentHubEE is nil unless it keeps Payment Hub EE's connectors or callers.
-	PaymentHubEE *dialect.Settings
-	// Rails are the ids of its rails.
-	Rails []string
+	// ID is what callers send as Platform-TenantId.
+	ID string `koanf:"id" setting:"public" identity:"true"`
+	// Clients are the common names of certificates that have the role payment-client for this tenant.
+	Clients []string `koanf:"clients" setting:"public"`
+	// Scheme selects how payments reach other institutions: local (the default) or mojaloop.
+	Scheme string `koanf:"scheme" setting:"public"`
+	// Flows maps purposes to process ids, e.g. payment-transfer: PayerFundTransfer-{dfspid}. ID@3 or ID@TAG pins a version.
+	// Other purposes use the scheme's built-in flows.
+	Flows map[string]string `koanf:"flows" setting:"public"`
+	// Hooks binds processes and decisions to its payments. Flows and Hooks are reloaded when the configuration file changes.
+	Hooks Hooks `koanf:"hooks" setting:"public"`
+	// Fees are the rules for the fees that hooks and flows add to its payments.
+	Fees Fees `koanf:"fees" setting:"public"`
+	// Checks guard against mistakes in its flows, hooks and orders.
+	Checks Checks `koanf:"checks" setting:"public"`
+	// SuspenseAccounts maps currencies to the accounts that get money which has arrived and cannot be credited, e.g. USD: suspense-usd.
+	SuspenseAccounts map[string]string `koanf:"suspenseAccounts" setting:"public"`
+	// EscrowAccounts hold money until its payment's flow passes it on or gives it back. No other payment may debit them.
+	EscrowAccounts []string `koanf:"escrowAccounts" setting:"public"`
+	// LoanCentsAccounts maps currencies to the accounts that get the cents of a loan's payout on a rail that pays only whole units.
+	LoanCentsAccounts map[string]string `koanf:"loanCentsAccounts" setting:"public"`
+	// DefaultPayee is the tenant that is paid when a caller names no institution. Another tenant is paid only by phone number, e-mail
+	// address or IBAN.
+	DefaultPayee string `koanf:"defaultPayee" setting:"public"`
+	// ConflictStatus is the HTTP status for an idempotency key reused with a different request: 409 (the default) or 400.
+	ConflictStatus int `koanf:"conflictStatus" setting:"public"`
+	// ImportedPayments lets payhub phee import bring its payments from Payment Hub EE. Each new request is then compared with them, so
+	// keep it for engine.idempotency.retention after the last import.
+	ImportedPayments bool `koanf:"importedPayments" setting:"public"`
+	// LatePolicy handles a success that arrives after its payment ended: book, reverse or operator (the default).
+	LatePolicy contract.LatePolicy `koanf:"latePolicy" setting:"public"`
+	// Country, such as KE, gives national phone numbers in all orders their calling code: 0712000112 is read as 254712000112.
+	Country string `koanf:"country" setting:"public"`
+	// Times overrides the flows' timeouts for all payments of the tenant.
+	Times Times `koanf:"times"`
+	// AccountSystem holds the accounts of the tenant's customers.
+	AccountSystem AccountSystem `koanf:"accountSystem"`
+	// AccountSystems are further ones. The ids of their accounts begin with theirs, as in roster:1042.
+	AccountSystems []FurtherSystem `koanf:"accountSystems"`
+	// CollectionKeys maps the keys of an account in POST /channel/collection to an id of accountSystems, or to default. Without
+	// accountSystems the names are free, and replace {ams} in the flow's id. The default is ACCOUNTID: roster, FOUNDATIONALID: paygops.
+	CollectionKeys map[string]string `koanf:"collectionKeys" setting:"public"`
+	// Rails are the schemes and providers through which it pays and collects from parties outside the hub.
+	Rails []Rail `koanf:"rails"`
 	// Routes pick the rails of a payment whose caller names no institution.
-	Routes []Route
-	// Limited is true if it limits its payers, which only a flow with legs does.
-	Limited bool
+	Routes []Route `koanf:"routes" setting:"public"`
+	// Directory turns a programme into a payer, and a beneficiary's id into a payee.
+	Directory Beneficiaries `koanf:"directory"`
+	// PayerLimits bound the number and the sum of the payments from each of its accounts.
+	PayerLimits []PayerLimit `koanf:"payerLimits" setting:"public"`
+	// AccountAttributes names those of an account, such as tier, that its flows and hooks read.
+	// Those of payerLimits and grants need not be listed.
+	AccountAttributes []string `koanf:"accountAttributes" setting:"public"`
+	// CollectionRepeats is how often a flow may try a collection again that has failed for lack of funds or by expiry. The default is 0.
+	CollectionRepeats int `koanf:"collectionRepeats" setting:"public"`
+	// Grants let flows and other processes start payments between its accounts.
+	Grants []Grant `koanf:"grants" setting:"public"`
+	// Mojaloop configures the tenant as a DFSP in a Mojaloop scheme.
+	Mojaloop Mojaloop `koanf:"mojaloop"`
 
-	// Flows names the process of each further purpose; {dfspid} in it stands for the tenant's id. PurposeTransfer is Flow.
-	Flows map[string]string
+	phee.Settings `koanf:",squash"`
 
-	// Pins has the version number or version tag of each flow that does not start in its latest version, by process id.
-	Pins map[string]string
-
-	// Hooks are the processes and decisions that its payments run.
-	Hooks contract.Hooks
-
-	// DefaultPayee is the tenant whose customer is paid when the caller does not name the institution. See [Directory.Payee].
-	DefaultPayee string
-
-	// ConflictStatus is the HTTP status when a key is used again for another request: 409, or 400 as in Payment Hub
-	// EE.
-	ConflictStatus int
-
-	// LatePolicy says what happens by itself when a payment's success comes after its end; empty leaves it to a person.
-	LatePolicy contract.LatePolicy
-
-	// Country is the code of ISO 3166-1 by which national phone numbers in its orders are read. It may be empty.
-	Country string
-
-	// CollectionRepeats is how often a flow may try a failed collection again.
-	CollectionRepeats int
-
-	// Times are limits that its payments begin with.
-	Times contract.Times
-
-	// SignatureMode says how its callers sign requests: empty (they do not), phee-v1 or jws; SignatureKey is the file of their
-	// certificate or public key. SignKey is the file of the private key that callbacks to them are signed with.
-	SignatureMode, SignatureKey, SignKey string
-
-	// CallbackHosts are the only hosts its callers may be called back at, *.example.com for all below; empty is every public
-	// address. CallbackPrivate allows private and loopback addresses and plain HTTP too.
-	CallbackHosts   []string
-	CallbackPrivate bool
-	CallbackMethod  string // POST or PUT; empty is POST
+	// Signature configures the signing of requests and callbacks.
+	Signature Signature `koanf:"signature"`
+	// Callbacks restricts the callback URLs of the tenant's clients.
+	Callbacks Callbacks `koanf:"callbacks" setting:"public"`
+	// Reconciliation sets the time zone of its days and its daily run.
+	Reconciliation Reconciliation `koanf:"reconciliation" setting:"public"`
 }
 
-// FlowFor is the process id of the flow for a purpose; ok is false when the tenant has none for it.
-func (t Tenant) FlowFor(purpose string) (id string, ok bool) {
-	if purpose == PurposeTransfer {
-		return t.Flow, true
-	}
-	id, ok = t.Flows[purpose]
-	if !ok {
-		id, ok = railFlows[purpose]
-	}
-	return Expand(id, t.ID), ok
+// String returns the id alone, so that a message or a log never gets the tenant's secrets.
+func (t Tenant) String() string { return t.ID }
+
+// LogValue implements slog.LogValuer, for the same reason.
+func (t Tenant) LogValue() slog.Value { return slog.StringValue(t.ID) }
+
+// Zone returns the time zone of the tenant's business days.
+func (t Tenant) Zone() (*time.Location, error) {
+	return loadZone(cmp.Or(t.Reconciliation.TimeZone, t.AccountSystem.TimeZone))
 }
 
-// Binds reports whether the tenant's settings name the flow of a purpose.
-func (t Tenant) Binds(purpose string) bool { return slices.Contains(t.Bound, purpose) }
+var loadZone = cached(time.LoadLocation)
 
-// Expand puts a tenant's id in the place of {dfspid} in the name of a flow.
-func Expand(flow, tenantID string) string { return strings.ReplaceAll(flow, "{dfspid}", tenantID) }
-
-// Directory holds the tenants of a hub. Only their flows and hooks change, by Rebind. It is safe for concurrent use.
-type Directory struct {
-	tenants atomic.Pointer[map[string]Tenant]
-	ids     []string
+// cached remembers the successful results of a function that is too slow to call for each payment.
+func cached[V any](load func(string) (V, error)) func(string) (V, error) {
+	var results sync.Map
+	return func(key string) (V, error) {
+		if result, known := results.Load(key); known {
+			return result.(V), nil
+		}
+		result, err := load(key)
+		if err == nil {
+			results.Store(key, result)
+		}
+		return result, err
+	}
 }
 
-// ids are as Zeebe's tenant ids, so that they can become the engine's one day.
-var idForm = regexp.MustCompile(`^[A-Za-z0-9_.-]{1,31}$`)
-
-// New checks the tenants and makes their directory. The order is kept.
-func New(tenants ...Tenant) (*Directory, error) {
-	d, byID := &Directory{}, map[string]Tenant{}
-	d.tenants.Store(&byID)
-	for _, t := range tenants {
-		if t.ConflictStatus == 0 {
-			t.ConflictStatus = http.StatusConflict
-		}
-		if err := t.check(); err != nil {
-			return nil, err
-		}
-		if _, twice := byID[t.ID]; twice {
-			return nil, fmt.Errorf("tenant %q occurs twice (remove one)", t.ID)
-		}
-		byID[t.ID] = t
-		d.ids = append(d.ids, t.ID)
-	}
-	for _, id := range d.ids {
-		if err := byID[id].checkRails(byID); err != nil {
-			return nil, err
-		}
-		payee := byID[id].DefaultPayee
-		if _, ok := byID[payee]; payee != "" && !ok {
-			return nil, fmt.Errorf("tenant %q: its default payee %q is not a tenant (use one of %v)", id, payee, d.ids)
+// ReadAttributes lists the attributes of accounts that the tenant's hooks, limits and grants read.
+func (t Tenant) ReadAttributes() []string {
+	names := slices.Clone(t.AccountAttributes)
+	for _, g := range t.Grants {
+		for _, end := range []GrantEnd{g.From, g.To} {
+			if _, attribute, _ := strings.Cut(end.Party, "."); attribute != "" {
+				names = append(names, attribute)
+			}
 		}
 	}
-	return d, nil
-}
-
-func (t Tenant) check() error {
-	switch {
-	case !idForm.MatchString(t.ID):
-		return fmt.Errorf("tenant %q: an id has 1 to 31 letters, digits, '_', '.' or '-'", t.ID)
-	case t.Flow == "":
-		return fmt.Errorf("tenant %q has no flow (name the process id of one)", t.ID)
-	case t.Scheme != SchemeLocal && t.Scheme != SchemeMojaloop:
-		return fmt.Errorf("tenant %q: scheme %q is not available (use %q or %q)", t.ID, t.Scheme, SchemeLocal, SchemeMojaloop)
-	case t.unknownPurpose() != "":
-		return fmt.Errorf("tenant %q has a flow for %q, which is not a known purpose (use %s)", t.ID, t.unknownPurpose(), strings.Join(Purposes(), ", "))
-	case t.AccountSystem == "":
-		return fmt.Errorf("tenant %q has no account system", t.ID)
-	case t.ConflictStatus != http.StatusConflict && t.ConflictStatus != http.StatusBadRequest:
-		return fmt.Errorf("tenant %q: conflict status %d is neither 409 nor 400", t.ID, t.ConflictStatus)
-	}
-	if err := cmp.Or(t.Times.Check(), t.checkHooks(), t.Fees.check(), t.Checks.check()); err != nil {
-		return fmt.Errorf("tenant %q: %w", t.ID, err)
-	}
-	return nil
-}
-
-// unknownPurpose is the first purpose in Flows that there is not, or empty.
-func (t Tenant) unknownPurpose() string {
-	for _, purpose := range slices.Sorted(maps.Keys(t.Flows)) {
-		if !slices.Contains(Purposes(), purpose) {
-			return purpose
+	for _, limit := range t.PayerLimits {
+		if limit.Attribute != "" {
+			names = append(names, limit.Attribute)
 		}
 	}
-	return ""
+	return names
 }
 
-// Local makes the directory of tenants that pay each other inside one hub by one flow, each with an account system of
-// the same kind.
-func Local(flow, accountSystem string, ids ...string) (*Directory, error) {
-	var tenants []Tenant
-	for _, id := range ids {
-		tenants = append(tenants, Tenant{ID: id, Flow: flow, Scheme: SchemeLocal, AccountSystem: accountSystem})
-	}
-	return New(tenants...)
+// Times are how long a tenant's payments wait. Each becomes the variable of its name; 0 leaves the flow's own limit.
+type Times struct {
+	// AnswerTime is the timeout of one step, such as a request to an account system; usually 30 s.
+	AnswerTime time.Duration `koanf:"answerTime"`
+	// ConsentTime is how long a payer has to accept a request to pay (1 h) or to confirm a payment (5 min).
+	ConsentTime time.Duration `koanf:"consentTime"`
+	// RepeatTime is the delay before a rejected late posting or reversal is retried; 1 h.
+	RepeatTime time.Duration `koanf:"repeatTime"`
+	// AgreeTime is how long a payer has to accept an exchange rate; 5 min.
+	AgreeTime time.Duration `koanf:"agreeTime"`
+	// PartyTimeout is the timeout of one Mojaloop party lookup; 10 s.
+	PartyTimeout time.Duration `koanf:"partyTimeout"`
+	// QuoteTimeout is the timeout of one quote request; 10 s.
+	QuoteTimeout time.Duration `koanf:"quoteTimeout"`
+	// ExchangeTimeout is the timeout of one currency conversion request; 5 s.
+	ExchangeTimeout time.Duration `koanf:"exchangeTimeout"`
+	// RequestTimeout is the delay before a request to pay is first polled; 10 s.
+	RequestTimeout time.Duration `koanf:"requestTimeout"`
+	// TransferTimeout is the delay before a sent transfer is first polled; 15 s.
+	TransferTimeout time.Duration `koanf:"transferTimeout"`
+	// PatchTimeout is how long to wait for the PATCH after responding RESERVED; 15 s.
+	PatchTimeout time.Duration `koanf:"patchTimeout"`
+	// Grace is how long after a transfer's expiry "not found" is trusted; 30 s.
+	Grace time.Duration `koanf:"graceSeconds"`
+	// AuthorizationTimeout is how long the payee's DFSP has to return a one-time password; 2 min.
+	AuthorizationTimeout time.Duration `koanf:"authorizationTimeout"`
+	// EntryTimeout is how long a payer has to enter a one-time password; 90 s.
+	EntryTimeout time.Duration `koanf:"entryTimeout"`
 }
 
-// Rebind replaces the flows and hooks of all tenants with those in next, atomically, and returns the ids of the tenants that changed.
-// next must have the same tenants and schemes.
-func (d *Directory) Rebind(next *Directory) (changed []string, err error) {
-	byID := maps.Clone(*d.tenants.Load())
-	if !maps.EqualFunc(byID, *next.tenants.Load(), func(a, b Tenant) bool { return a.Scheme == b.Scheme }) {
-		return nil, errors.New("adding or removing a tenant, or changing its scheme, needs a restart")
+// FlowTimes returns the timeouts as a flow gets them.
+func (t Tenant) FlowTimes() contract.Times {
+	return contract.Times{
+		Answer: contract.Span(t.Times.AnswerTime), Consent: contract.Span(t.Times.ConsentTime), Repeat: contract.Span(t.Times.RepeatTime),
+		Agree: contract.Span(t.Times.AgreeTime), Party: contract.Seconds(t.Times.PartyTimeout), Quote: contract.Seconds(t.Times.QuoteTimeout),
+		Exchange: contract.Seconds(t.Times.ExchangeTimeout), Request: contract.Seconds(t.Times.RequestTimeout),
+		Transfer: contract.Seconds(t.Times.TransferTimeout), Patch: contract.Seconds(t.Times.PatchTimeout),
+		Expiry: contract.Seconds(t.Mojaloop.Expiry), Grace: contract.Seconds(t.Times.Grace),
+		Authorization: contract.Seconds(t.Times.AuthorizationTimeout), Entry: contract.Seconds(t.Times.EntryTimeout),
 	}
-	for _, source := range next.All() {
-		t := byID[source.ID]
-		t.Flow, t.Flows, t.Bound = source.Flow, source.Flows, source.Bound
-		t.Hooks, t.Fees, t.Checks, t.Pins = source.Hooks, source.Fees, source.Checks, source.Pins
-		if !reflect.DeepEqual(t, byID[t.ID]) {
-			byID[t.ID], changed = t, append(changed, t.ID)
-		}
-	}
-	d.tenants.Store(&byID)
-	return changed, nil
 }
 
-// Get is the tenant with an id.
-func (d *Directory) Get(id string) (Tenant, bool) {
-	t, ok := (*d.tenants.Load())[id]
-	return t, ok
+// Signature says how the requests of a tenant's callers are signed.
+type Signature struct {
+	// Mode is off (the default), phee-v1 (as Payment Hub EE signs) or jws (a detached JWS).
+	Mode string `koanf:"mode" setting:"public"`
+	// Key is the file of the callers' certificate or public key (PEM).
+	Key string `koanf:"key" setting:"file"`
+	// SignKey is the file of the private key that callbacks to them are signed with.
+	SignKey string `koanf:"signKey" setting:"file"`
 }
 
-// IDs lists the ids of the tenants in the order they were given.
-func (d *Directory) IDs() []string { return slices.Clone(d.ids) }
-
-// All lists the tenants in the order they were given.
-func (d *Directory) All() []Tenant {
-	out, byID := make([]Tenant, 0, len(d.ids)), *d.tenants.Load()
-	for _, id := range d.ids {
-		out = append(out, byID[id])
-	}
-	return out
+// Callbacks says where a tenant's callers may be called back.
+type Callbacks struct {
+	// Hosts are the only hosts that are called, *.example.com for all below; empty is every public address.
+	Hosts []string `koanf:"hosts"`
+	// Private allows private and loopback addresses and plain HTTP, as dev does. It needs hosts.
+	Private bool `koanf:"private"`
+	// Method is POST (the default) or PUT.
+	Method string `koanf:"method"`
 }
-
-// Payee finds whose customer a party is: that of the institution which the caller has named, or else of the caller's default payee.
-// A default that is another tenant applies only to global identifiers, because any other one may be a stranger's there.
-func (d *Directory) Payee(caller Tenant, party contract.Party, fsp string) (Tenant, error) {
-	if fsp == "" && (caller.DefaultPayee == caller.ID || partyid.IsGlobal(party)) {
-		fsp = caller.DefaultPayee
-	}
-	switch {
-	case caller.Scheme == SchemeMojaloop && (fsp != "" || party.Type != partyid.Account):
-		return Tenant{ID: fsp, Scheme: SchemeMojaloop}, nil // The scheme knows its participants, and finds the party's if none is named.
-	case fsp == "" && !partyid.IsGlobal(party):
-		return Tenant{}, ErrLocalIdentifier
-	case fsp == "":
-		return Tenant{}, fmt.Errorf("tenant %q has no default payee institution: name one, or set the tenant's defaultPayee", caller.ID)
-	}
-	t, ok := d.Get(fsp)
-	if !ok {
-		return Tenant{}, fmt.Errorf("institution %q is not known here", fsp)
-	}
-	return t, nil
-}
-
-// ErrLocalIdentifier means that a party cannot be found without the name of its institution.
-var ErrLocalIdentifier = errors.New("an identifier of this type may belong to another customer at each institution")

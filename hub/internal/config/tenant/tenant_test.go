@@ -2,6 +2,9 @@ package tenant_test
 
 import (
 	"cmp"
+	"fmt"
+	"log/slog"
+	"maps"
 	"strings"
 	"testing"
 	"time"
@@ -54,15 +57,14 @@ func TestARouteMatchesEachSpellingOfAPhoneNumber(t *testing.T) {
 }
 
 func TestMistakesAreRefused(t *testing.T) {
-	good := tenant.Tenant{ID: "a", Flow: "f", Scheme: tenant.SchemeLocal, AccountSystem: "ledger"}
+	good := tenant.Tenant{ID: "a"}
 	for want, change := range map[string]func(*tenant.Tenant){
 		"an id has":              func(t *tenant.Tenant) { t.ID = "a b" },
-		"no flow":                func(t *tenant.Tenant) { t.Flow = "" },
-		"not available":          func(t *tenant.Tenant) { t.Scheme = "swift" },
+		"no flow":                func(t *tenant.Tenant) { t.Flows = map[string]string{tenant.PurposeTransfer: ""} },
+		"must be local":          func(t *tenant.Tenant) { t.Scheme = "swift" },
 		"is not a known purpose": func(t *tenant.Tenant) { t.Flows = map[string]string{"transfers": "f"} },
-		"account system":         func(t *tenant.Tenant) { t.AccountSystem = "" },
 		"is not a tenant":        func(t *tenant.Tenant) { t.DefaultPayee = "x" },
-		"answerTime is -1s":      func(t *tenant.Tenant) { t.Times.Answer = contract.Span(-time.Second) },
+		"answerTime is -1s":      func(t *tenant.Tenant) { t.Times.AnswerTime = -time.Second },
 		"neither 409 nor ":       func(t *tenant.Tenant) { t.ConflictStatus = 500 },
 	} {
 		bad := good
@@ -78,8 +80,8 @@ func TestMistakesAreRefused(t *testing.T) {
 
 func TestEveryPurposeHasAFlowOfItsOwn(t *testing.T) {
 	d, err := tenant.New(tenant.Tenant{
-		ID: "a", Flow: "pay", Scheme: tenant.SchemeLocal, AccountSystem: "ledger",
-		Flows: map[string]string{tenant.PurposeRefund: "refund-{dfspid}"},
+		ID:    "a",
+		Flows: map[string]string{tenant.PurposeTransfer: "pay", tenant.PurposeRefund: "refund-{dfspid}"},
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -88,6 +90,53 @@ func TestEveryPurposeHasAFlowOfItsOwn(t *testing.T) {
 	for purpose, want := range map[string]string{tenant.PurposeTransfer: "pay", tenant.PurposeRefund: "refund-a", tenant.PurposeCollection: ""} {
 		if flow, ok := a.FlowFor(purpose); flow != want || ok != (want != "") {
 			t.Errorf("%s: %q %v, want %q", purpose, flow, ok, want)
+		}
+	}
+}
+
+func TestPinsAreSplitFromFlows(t *testing.T) {
+	a := tenant.Tenant{ID: "a", Flows: map[string]string{"payout": "out-{dfspid}@3", "refund": "back@v1.2", "collection": "in"}}
+	for purpose, want := range map[string]string{"payout": "out-a", "refund": "back", "collection": "in"} {
+		if flow, _ := a.FlowFor(purpose); flow != want {
+			t.Errorf("%s: %q, want %q", purpose, flow, want)
+		}
+	}
+	if _, err := tenant.New(a); err != nil || !maps.Equal(a.Pins(), map[string]string{"out-a": "3", "back": "v1.2"}) {
+		t.Errorf("got %v, %v", a.Pins(), err)
+	}
+	for _, wrong := range []string{"x@", "x@0", "x@-1", "x-{scheme}@1", "pay@2", "pay"} {
+		if _, err := tenant.New(tenant.Tenant{ID: "a", Flows: map[string]string{"payout": "pay@1", "refund": wrong}}); err == nil {
+			t.Errorf("%s is accepted", wrong)
+		}
+	}
+}
+
+func TestAMessageOrALogGetsNoSecretOfATenant(t *testing.T) {
+	a := tenant.Tenant{ID: "a", AccountSystem: tenant.AccountSystem{Password: "hunter2"}}
+	var out strings.Builder
+	fmt.Fprintf(&out, "%v %+v", a, struct{ Tenant tenant.Tenant }{a})
+	slog.New(slog.NewJSONHandler(&out, nil)).Info("paid", "tenant", a)
+	if strings.Contains(out.String(), a.AccountSystem.Password) {
+		t.Error(out.String())
+	}
+}
+
+func TestWhoseFlowsAnswerTheScheme(t *testing.T) {
+	for _, c := range []struct {
+		pays, setting string
+		phee          bool
+	}{
+		{"", "", false},
+		{"my-transfer", "", false},
+		{"my-transfer-{dfspid}", "", false},
+		{"PayerFundTransfer-{dfspid}", "", true},
+		{"payer-fund-transfer-greenbank", "", true},
+		{"my-transfer", "phee", true},
+		{"PayerFundTransfer-{dfspid}", "payhub", false},
+	} {
+		a := tenant.Tenant{Scheme: "mojaloop", Flows: map[string]string{"payment-transfer": c.pays}, Mojaloop: tenant.Mojaloop{Flows: c.setting}}
+		if a.UsesPheeFlows() != c.phee {
+			t.Errorf("%+v does not hold", c)
 		}
 	}
 }

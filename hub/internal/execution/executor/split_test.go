@@ -29,7 +29,7 @@ func newSavingHub(t *testing.T, amount string) *hub {
 	savings := guard.New(books, admitted.Routed{Otherwise: noNotes{}}, h.now)
 	h.executor.Further = executor.FurtherSystems{
 		At:       func(payment.Place) (ams.System, bool) { return savings, true },
-		ByTenant: map[string]executor.SystemChooser{"blue": tenant.Tenant{Systems: []tenant.System{{ID: "savings"}}}},
+		ByTenant: map[string]executor.SystemChooser{"blue": tenant.Tenant{AccountSystems: []tenant.FurtherSystem{{ID: "savings"}}}},
 	}
 	return h
 }

@@ -17,7 +17,12 @@ func (a *pheeAPI) dialectOf(r *request) *dialect.Settings {
 		return nil
 	}
 	named, _ := a.tenants.Get(id)
-	return named.PaymentHubEE
+	if !named.PaymentHubEE.Enabled {
+		return nil
+	}
+	forms := named.PaymentHubEE.Dialect()
+	forms.Zone, _ = named.Zone() // It is validated with the settings.
+	return forms
 }
 
 // inDialect makes an endpoint use those forms for such a caller.

@@ -7,23 +7,25 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/netconf"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/internal/platform/periodic"
 )
 
 var now = time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)
 
 func healthy() Facts {
-	daily := config.Reconciliation{Daily: "02:00"}
+	daily := tenant.Reconciliation{Daily: "02:00"}
 	c := &config.Config{
 		Roles: []string{"engine", "gateway", "hub", "connectors"}, Engine: config.Engine{ClusterSize: 3},
-		Node:       config.Peer{Security: config.Certificates{Cert: "node.crt"}},
+		Node:       config.Peer{Security: netconf.Certificates{Cert: "node.crt"}},
 		Gateway:    config.Gateway{Security: config.Security{Mode: "mtls", Roles: []config.RoleBinding{{Role: "approver"}}}},
 		Operations: config.Operations{Store: "postgres://db", FourEyes: []string{"refund", "engine"}, Retention: time.Hour},
 		Backup:     config.Backup{Store: "/backups", Interval: time.Hour, Retention: time.Hour, Recipients: []string{"age1"}},
 		Mask:       config.Mask{Mode: "on"},
 		Connectors: config.Connectors{HTTP: config.REST{Hosts: []string{"api.example"}}},
 		Hub: config.Hub{
-			Tenants: []config.Tenant{
+			Tenants: []tenant.Tenant{
 				{ID: "a", DefaultPayee: "b", Reconciliation: daily},
 				{ID: "b", DefaultPayee: "a", Reconciliation: daily},
 			},

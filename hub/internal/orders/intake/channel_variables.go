@@ -75,7 +75,7 @@ func (e Envelope) Variables(id string, now time.Time) Variables {
 	v := Variables{ProcessType: "api", AuthType: "NONE", Timer: "PT45S", ProgramID: e.Program}
 	v.TransactionID, v.Tenant, v.InitiatorFSP = id, e.Tenant.ID, e.Tenant.ID
 	v.ChannelRequest, v.OriginDate = string(e.Content), now.UnixMilli()
-	v.LatePolicy, v.Times = e.Tenant.LatePolicy, e.Tenant.Times
+	v.LatePolicy, v.Times = e.Tenant.LatePolicy, e.Tenant.FlowTimes()
 	v.TraceParent, v.TraceState, v.HTTPRequestID = e.Trace.String(), e.Trace.State, e.RequestID
 	v.ClientCorrelationID, v.BatchID, v.RegisteringInst = e.Key, e.Batch, e.Registrar
 	return v

@@ -12,7 +12,9 @@ import (
 )
 
 func (l Observed) withDeclarations(owner tenant.Tenant) *Observed {
-	l.declared = &observer.Declared{Jobs: owner.Jobs, Connectors: owner.PaymentHubEE != nil, Collection: l.Collection, Paybill: l.Paybill}
+	l.declared = &observer.Declared{
+		Jobs: owner.Declarations(), Connectors: owner.PaymentHubEE.Enabled, Collection: l.Collection, Paybill: l.Paybill,
+	}
 	return &l
 }
 

@@ -73,7 +73,7 @@ func (s *Starter) checkBinding(ctx context.Context, r Request) error {
 		return s.RequireBinding(ctx, owner, tenant.PurposeGSMATransfer)
 	case r.Once.API == journal.APICollection && r.Observed != nil:
 		return s.RequireBinding(ctx, owner, tenant.PurposeCollection)
-	case r.Once.ProcessID == owner.Flow && (r.Observed != nil || waits):
+	case r.Once.ProcessID == owner.Flow() && (r.Observed != nil || waits):
 		return s.RequireBinding(ctx, owner, tenant.PurposeTransfer)
 	}
 	return nil

@@ -138,7 +138,7 @@ func (o Order) terms(id string) payment.Terms {
 	}
 	t.CreatedBy, t.Entrance = o.CreatedBy, o.Entrance
 	if o.Confirm {
-		t.ConfirmMillis = cmp.Or(time.Duration(o.Tenant.Times.Consent), defaultAgreeTime).Milliseconds()
+		t.ConfirmMillis = cmp.Or(o.Tenant.Times.ConsentTime, defaultAgreeTime).Milliseconds()
 	}
 	return t
 }

@@ -83,7 +83,7 @@ func (s *Starter) CheckUpToDate(tenantID string) error {
 // pin gives a start the version to which its tenant has pinned the flow. A pin that cannot be resolved never falls back to the latest.
 func (s *Starter) pin(ctx context.Context, once *sdk.Once) error {
 	t, _ := s.tenants.Get(once.Tenant)
-	pin := t.Pins[once.ProcessID]
+	pin := t.Pins()[once.ProcessID]
 	if pin == "" {
 		return nil
 	}

@@ -72,7 +72,7 @@ func (p Pricer) Refund(ctx context.Context, original *payment.Payment, planned p
 		Kind: payment.KindRefund, From: original.Terms.To, To: original.Terms.From, Entrance: contract.EntranceOperator,
 	}
 	owner, _ := p.Orders.Tenants.Get(terms.Tenant)
-	flow := owner.Flow
+	flow := owner.Flow()
 	if terms.PayeeRail != "" {
 		flow, _ = owner.FlowFor(tenant.PurposePayout) // It has a default.
 	} else if owner.Scheme != tenant.SchemeLocal {
@@ -126,7 +126,7 @@ func (p Pricer) quotesCharge(ctx context.Context, terms payment.Terms) bool {
 // PayerAt returns an account as its tenant's hooks see it. If its attributes cannot be read, a hook that needs them gives no price.
 func (s *Service) PayerAt(ctx context.Context, tenantID string, system ams.System, account ams.Party) hooks.Payer {
 	owner, _ := s.Tenants.Get(tenantID)
-	payer := hooks.Payer{Account: string(account.Account), Name: account.Name, Listed: owner.Checks.AccountAttributes}
+	payer := hooks.Payer{Account: string(account.Account), Name: account.Name, Listed: owner.ReadAttributes()}
 	if len(payer.Listed) == 0 {
 		return payer
 	}

@@ -194,7 +194,7 @@ func (s *Service) refundSlot(ctx context.Context, o RefundOrder, original string
 // checkSuspense keeps a payment client from refunding money that is in suspense, or that may go there before the refund's flow reads
 // the payment.
 func (o RefundOrder) checkSuspense(original *payment.Payment) error {
-	reserved := slices.Collect(maps.Values(o.Tenant.Checks.ReservedSuspense))
+	reserved := slices.Collect(maps.Values(o.Tenant.SuspenseAccounts))
 	if o.byOperator || len(reserved) == 0 {
 		return nil
 	}

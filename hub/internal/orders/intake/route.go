@@ -137,7 +137,7 @@ func railsHint(t tenant.Tenant) string {
 	if len(t.Rails) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("; the tenant's rails are %v", t.Rails)
+	return fmt.Sprintf("; the tenant's rails are %v", t.RailIDs())
 }
 
 // routeToInstitution pays a customer of a tenant, or of a participant in the caller's scheme.
@@ -150,7 +150,7 @@ func routeToInstitution(o Order, r *Request, institution string) (err error) {
 		return invalid(Malformed, FieldPayeeBankCode, "needs a rail, and no route matches: name one as %s", FieldPayeeInstitution)
 	case o.Confirm && o.converts():
 		return invalid(Malformed, FieldConfirm, "must be absent: a payment with payerCurrency always waits for the payer's consent")
-	case o.Confirm && o.Tenant.Flow == flows.MojaloopTransfer:
+	case o.Confirm && o.Tenant.Flow() == flows.MojaloopTransfer:
 		return invalid(Malformed, FieldConfirm, "must be absent: the flow mojaloop-transfer cannot stop for a confirmation")
 	case institution == o.Tenant.ID && SameParty(o.Payer, o.Payee):
 		return invalid(SameParties, FieldPayee, "is the payer")
@@ -200,7 +200,8 @@ func (s *Service) routeRequest(o Order, r Request) (Request, error) {
 	}
 	if err != nil && o.SharedKey {
 		// The same request with a rail is a collection.
-		return r, invalid(WrongPayerInstitution, FieldPayerInstitution, "must be a tenant of this hub, or one of the rails %v", o.Tenant.Rails)
+		return r, invalid(WrongPayerInstitution, FieldPayerInstitution,
+			"must be a tenant of this hub, or one of the rails %v", o.Tenant.RailIDs())
 	}
 	if err != nil {
 		return r, invalid(WrongPayerInstitution, FieldPayerInstitution, "must be a tenant of this hub")
@@ -211,7 +212,7 @@ func (s *Service) routeRequest(o Order, r Request) (Request, error) {
 	} else {
 		r.Terms.PayerRail = o.Tenant.Scheme
 	}
-	consentTime := cmp.Or(o.Tenant.Times.Consent, defaultConsentTime)
+	consentTime := cmp.Or(contract.Span(o.Tenant.Times.ConsentTime), defaultConsentTime)
 	if at := o.Instruction.ExpiresAt; at != 0 {
 		left := time.UnixMilli(at).Sub(s.Now()).Truncate(time.Second)
 		consentTime = contract.Span(min(max(left, time.Second), longestConsentTime))

@@ -58,7 +58,7 @@ func routeGSMAOnRail(o Order, r *Request) error {
 	if _, unbound := FlowFor(o.Tenant, o.Channel.GSMA.Purpose); unbound != nil {
 		return &UnsupportedError{Reason: unbound.Error(), Instead: FieldVia}
 	}
-	return invalid(Malformed, FieldVia, "must be one of the rails %v", o.Tenant.Rails)
+	return invalid(Malformed, FieldVia, "must be one of the rails %v", o.Tenant.RailIDs())
 }
 
 // explainUnknownScheme blames the caller if the flow that a collection's scheme selects is not deployed.
@@ -73,5 +73,5 @@ func explainUnknownScheme(o Order, err error) error {
 }
 
 func unknownScheme(caller tenant.Tenant, cause error) error {
-	return invalid(Malformed, FieldVia, "is none of the rails %v, and %v", caller.Rails, cause)
+	return invalid(Malformed, FieldVia, "is none of the rails %v, and %v", caller.RailIDs(), cause)
 }

@@ -67,7 +67,7 @@ func (s *Service) routeRow(tenantID string, order contract.BatchOrder, row contr
 	}
 	isStranded := s.isStranded(owner, row)
 	if row.Payee.FSP == "" && !owner.MayRouteTo(row.PayeeTenant) && !isStranded {
-		r.Once.ProcessID, r.Terms.PayeeTenant = owner.Flow, row.PayeeTenant
+		r.Once.ProcessID, r.Terms.PayeeTenant = owner.Flow(), row.PayeeTenant
 		r.Observed, r.NamesDFSP, r.Superseded = &Observed{}, row.NamesDefault, superseded
 	} else {
 		route, routed := RailsFor(owner, row.Payee.FSP, row.Payee, row.Amount.Currency)

@@ -134,7 +134,7 @@ const defaultAgreeTime = 5 * time.Minute
 // withConversion makes a payout buy its amount with another currency, at a cost that the payer has to confirm.
 func withConversion(terms payment.Terms, owner tenant.Tenant, from string) payment.Terms {
 	terms.Conversion = payment.Conversion{From: money.Currency(from), MaxFeePercent: owner.Fees.Bound(from).Percent}
-	terms.ConfirmMillis = cmp.Or(time.Duration(owner.Times.Agree), defaultAgreeTime).Milliseconds()
+	terms.ConfirmMillis = cmp.Or(owner.Times.AgreeTime, defaultAgreeTime).Milliseconds()
 	return terms
 }
 

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"slices"
 	"sync"
-	"time"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
@@ -215,7 +214,7 @@ func bind(tenants *tenant.Directory, once *sdk.Once, terms *payment.Terms) []con
 	if terms.Kind == payment.KindCollection && !terms.IsRepeat() {
 		terms.MaxRepeats = owner.CollectionRepeats
 	}
-	terms.TimeoutMillis = time.Duration(owner.Times.Answer).Milliseconds()
+	terms.TimeoutMillis = owner.Times.AnswerTime.Milliseconds()
 	terms.FeeAccount, terms.Rounding = owner.FeeAccount(terms.PayerCurrency()), owner.Fees.Rounding
 	return calls
 }

@@ -73,7 +73,7 @@ func withNamedDFSP(s *Starter, owner tenant.Tenant, r Request) (Request, error) 
 }
 
 func (s *Starter) withoutLegs(ctx context.Context, owner tenant.Tenant, once sdk.Once) (sdk.Instance, bool, error) {
-	if owner.Limited && once.API != journal.APICollection {
+	if len(owner.PayerLimits) > 0 && once.API != journal.APICollection {
 		reason := fmt.Sprintf("the flow %q has no legs, so it cannot apply the tenant's payerLimits", once.ProcessID)
 		if err := s.UnlessRepeated(ctx, once.OnceKey, &hooks.BindingError{Reason: reason}); err != nil {
 			return sdk.Instance{}, false, err

@@ -34,7 +34,7 @@ func (neverRestored) CheckRecovered(context.Context) error { return nil }
 func serviceWith(t *testing.T, lookupErr error) (*Service, tenant.Tenant) {
 	t.Helper()
 	tenants, err := tenant.New(tenant.Tenant{
-		ID: "greenbank", DefaultPayee: "greenbank", Flow: "local-transfer", Scheme: tenant.SchemeLocal, AccountSystem: "ledger",
+		ID: "greenbank", DefaultPayee: "greenbank", Flows: map[string]string{tenant.PurposeTransfer: "local-transfer"},
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 )
 
 // readOwnSheet returns the names and amounts of a sheet's valid rows, and its errors.
@@ -23,7 +24,7 @@ func readOwnSheet(t *testing.T, content []byte) string {
 		layout.Columns = append(layout.Columns, Column{Heading: heading, Field: cmp.Or(field, "payee_name")})
 	}
 	var read []string
-	layout.Institution, owner.Rails = "bank", []string{"bank"}
+	layout.Institution, owner.Rails = "bank", []tenant.Rail{{ID: "bank"}}
 	rows := s.newRows(t.Context(), owner, contract.BatchOrder{}, "")
 	rows.required = func(_ *violations, _ *rowFields, row contract.BatchRow) {
 		read = append(read, row.PayeeName+" "+row.Amount.Value)

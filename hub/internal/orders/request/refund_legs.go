@@ -118,7 +118,7 @@ func (s starter) createRefund(ctx context.Context, transfer intake.Request, in s
 	}
 	_, err = intake.StartOn(ctx, s.engine, intake.Request{Once: once, Terms: terms})
 	var unbound *hooks.BindingError
-	if errors.As(err, &unbound) && once.ProcessID == owner.Flow {
+	if errors.As(err, &unbound) && once.ProcessID == owner.Flow() {
 		// A flow without money tasks cannot execute legs. If a hook was the cause instead, this start fails too.
 		once.ProcessID = contract.PaymentBetweenAccounts
 		_, err = intake.StartOn(ctx, s.engine, intake.Request{Once: once, Terms: terms})

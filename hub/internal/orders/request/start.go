@@ -106,7 +106,8 @@ func (s starter) start(ctx context.Context, job sdk.Job[startInput]) sdk.Outcome
 	case errors.Is(err, sdk.ErrKeyReused):
 		return refused(contract.CodeReferenceConflict, "the request was paid before with other terms")
 	case status.Code(err) == codes.NotFound:
-		return sdk.Fatal[contract.Answer[contract.TransferStartResult]](fmt.Errorf("the flow %q of tenant %q or one of its hooks is not deployed: deploy it, then resolve this incident: %w", payer.Flow, payer.ID, err))
+		const text = "the flow %q of tenant %q or one of its hooks is not deployed: deploy it, then resolve this incident: %w"
+		return sdk.Fatal[contract.Answer[contract.TransferStartResult]](fmt.Errorf(text, payer.Flow(), payer.ID, err))
 	}
 	return sdk.NotSent[contract.Answer[contract.TransferStartResult]](err) // the log knows whether it was: asking again starts nothing twice
 }
@@ -164,8 +165,8 @@ func transferOf(payer tenant.Tenant, in startInput) (intake.Request, error) {
 	transfer := intake.Request{
 		Counterparty: request.PayeeTenant,
 		Once: sdk.Once{
-			OnceKey: sdk.OnceKey{Tenant: payer.ID, API: API, Key: id}, BodyHash: hash[:], ProcessID: payer.Flow,
-			Variables: starting{Times: payer.Times, Start: variables, LatePolicy: payer.LatePolicy, Accounts: accounts},
+			OnceKey: sdk.OnceKey{Tenant: payer.ID, API: API, Key: id}, BodyHash: hash[:], ProcessID: payer.Flow(),
+			Variables: starting{Times: payer.FlowTimes(), Start: variables, LatePolicy: payer.LatePolicy, Accounts: accounts},
 		},
 		Terms: payment.Terms{
 			TransactionID: id, Tenant: payer.ID, PayeeTenant: request.PayeeTenant, Payer: request.Payer, Payee: request.Payee,

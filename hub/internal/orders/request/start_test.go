@@ -71,9 +71,10 @@ const asked = `{"request":{"tenant":"greenbank","payeeTenant":"bluebank","origin
 func play(t *testing.T, l *log, jobs ...string) (ends []sdktest.End) {
 	t.Helper()
 	tenants, err := tenant.New(tenant.Tenant{
-		ID: "greenbank", Flow: "local-transfer", Scheme: tenant.SchemeLocal, AccountSystem: "ledger", Times: contract.Times{Answer: contract.Span(time.Minute)},
+		ID: "greenbank", Flows: map[string]string{tenant.PurposeTransfer: "local-transfer"},
+		Times:      tenant.Times{AnswerTime: time.Minute},
 		LatePolicy: contract.LateBook,
-	}, tenant.Tenant{ID: "bluebank", Flow: "local-transfer", Scheme: tenant.SchemeLocal, AccountSystem: "ledger"})
+	}, tenant.Tenant{ID: "bluebank", Flows: map[string]string{tenant.PurposeTransfer: "local-transfer"}})
 	if err != nil {
 		t.Fatal(err)
 	}

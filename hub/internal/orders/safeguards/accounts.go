@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/payhub/payhub/flows/contract/money"
-	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/execution/executor"
 )
 
@@ -20,7 +20,7 @@ type ownAccounts struct {
 }
 
 // AccountsOf reads the tenants' settings.
-func AccountsOf(tenants []config.Tenant) Accounts {
+func AccountsOf(tenants []tenant.Tenant) Accounts {
 	all := Accounts{}
 	for _, t := range tenants {
 		all[t.ID] = ownAccounts{

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/internal/rules/grant"
 	"github.com/payhub/payhub/internal/payment"
@@ -15,8 +15,8 @@ import (
 type Grants struct{ grant.Set }
 
 // NewGrants is [grant.NewSet] with the entrances' rules for identifiers.
-func NewGrants(tenants []config.Tenant, retention time.Duration) (Grants, error) {
-	set, err := grant.NewSet(tenants, retention, func(payee config.GrantedPayee) error {
+func NewGrants(tenants []tenant.Tenant, retention time.Duration) (Grants, error) {
+	set, err := grant.NewSet(tenants, retention, func(payee tenant.GrantedPayee) error {
 		return intake.CheckIdentifier("payees.type", payee.Type, "payees.id", payee.ID).Err()
 	})
 	return Grants{set}, err
@@ -62,7 +62,7 @@ func (all Grants) Plan(process string, runs func(version string) (bool, error), 
 	}, err
 }
 
-func (r Request) pays(granted config.GrantedPayee) bool {
+func (r Request) pays(granted tenant.GrantedPayee) bool {
 	party := contract.Party{Type: granted.Type, ID: granted.ID, SubID: granted.SubID}
 	return intake.SameParty(party, r.Payee) && granted.Institution == r.Payee.FSP && granted.BankCode == r.BankCode
 }

@@ -7,7 +7,8 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/connectors/gsma"
-	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/phee"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/connect"
 	pheegsma "github.com/payhub/payhub/internal/phee/gsma"
 	"github.com/payhub/payhub/internal/phee/mobile"
@@ -47,7 +48,7 @@ func (w *Workers) openWallets() (pheegsma.Providers, error) {
 	if err != nil {
 		return nil, err
 	}
-	return connect.PerTenant(w.tenants(), func(t config.Tenant) (pheegsma.Provider, error) {
+	return connect.PerTenant(w.tenants(), func(t tenant.Tenant) (pheegsma.Provider, error) {
 		if t.GSMA.URL == "" && w.Simulate != nil {
 			t.GSMA.URL, t.GSMA.CallbackURL = simulated, hub
 		}
@@ -55,7 +56,7 @@ func (w *Workers) openWallets() (pheegsma.Providers, error) {
 	})
 }
 
-func (w *Workers) openWallet(tenant string, s config.GSMA) (pheegsma.Provider, error) {
+func (w *Workers) openWallet(tenant string, s phee.GSMA) (pheegsma.Provider, error) {
 	if s.URL == "" {
 		return nil, nil
 	}

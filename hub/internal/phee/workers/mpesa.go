@@ -4,7 +4,8 @@ import (
 	"context"
 
 	"github.com/payhub/payhub/connectors/mpesa"
-	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/phee"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/connect"
 	"github.com/payhub/payhub/internal/phee/mobile"
 	pheempesa "github.com/payhub/payhub/internal/phee/mpesa"
@@ -44,9 +45,9 @@ func (w *Workers) openBusinesses() (pheempesa.Providers, error) {
 	if err != nil {
 		return nil, err
 	}
-	return connect.PerTenant(w.tenants(), func(t config.Tenant) (pheempesa.Provider, error) {
+	return connect.PerTenant(w.tenants(), func(t tenant.Tenant) (pheempesa.Provider, error) {
 		if t.MPESA.URL == "" && w.Simulate != nil {
-			t.MPESA = config.MPESA{
+			t.MPESA = phee.MPESA{
 				URL: simulated, CallbackURL: hub, Limits: t.MPESA.Limits,
 				Shortcode: "174379", Passkey: "dev", ConsumerKey: "dev", ConsumerSecret: "dev",
 			}
@@ -55,7 +56,7 @@ func (w *Workers) openBusinesses() (pheempesa.Providers, error) {
 	})
 }
 
-func (w *Workers) openBusiness(tenant string, s config.MPESA) (pheempesa.Provider, error) {
+func (w *Workers) openBusiness(tenant string, s phee.MPESA) (pheempesa.Provider, error) {
 	if s.URL == "" {
 		return nil, nil
 	}

@@ -9,7 +9,6 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/clients/api"
-	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/records/restored"
 	"github.com/payhub/payhub/internal/phee/gsma"
@@ -78,7 +77,7 @@ func (w *Workers) fenced(systems jobs.Systems) jobs.Systems {
 
 // carriers queries each rail that may have carried a transfer: the tenant's mobile money provider, then the Mojaloop scheme or, between
 // tenants of this hub, the payee's account system. A transfer that the provider knows went through it.
-func carriers(tenants []config.Tenant, wallets gsma.Connector, mojaloop, local reaper.Scheme) reaper.Scheme {
+func carriers(tenants []tenant.Tenant, wallets gsma.Connector, mojaloop, local reaper.Scheme) reaper.Scheme {
 	participants := map[string]bool{}
 	for _, t := range tenants {
 		participants[t.ID] = t.Scheme == tenant.SchemeMojaloop

@@ -7,7 +7,7 @@ import (
 	"github.com/payhub/payhub/connectors/gsma"
 	"github.com/payhub/payhub/connectors/sdktest"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	pheegsma "github.com/payhub/payhub/internal/phee/gsma"
 	"github.com/payhub/payhub/internal/phee/reaper"
 )
@@ -50,7 +50,7 @@ func TestAHoldIsAskedAboutWhereItsTransferMayHaveGone(t *testing.T) {
 			wallets := pheegsma.Connector{
 				Providers: func(string) (pheegsma.Provider, bool) { return wallet{says: c.wallet}, c.wallet != "" }, Engine: &sdktest.Keys{},
 			}
-			tenants := []config.Tenant{{ID: "local"}, {ID: "participant", Scheme: "mojaloop"}}
+			tenants := []tenant.Tenant{{ID: "local"}, {ID: "participant", Scheme: "mojaloop"}}
 			got, err := carriers(tenants, wallets, says(c.mojaloop), says(c.local))(t.Context(), contract.SchemeStateRequest{Tenant: c.tenant, PayeeTenant: c.payee})
 			if err != nil || got.Outcome != c.want {
 				t.Errorf("%+v %v, want %s", got, err, c.want)

@@ -11,6 +11,8 @@ import (
 	"github.com/payhub/payhub/connectors/mpesa"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/netconf"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	pheegsma "github.com/payhub/payhub/internal/phee/gsma"
 	"github.com/payhub/payhub/internal/phee/jobs"
 	pheempesa "github.com/payhub/payhub/internal/phee/mpesa"
@@ -26,7 +28,7 @@ type Options struct {
 	// Participants open the clients of the Mojaloop switch, by tenant.
 	Participants map[string]func() (*adapter.Participant, error)
 	// HTTP returns a client for one provider of one tenant.
-	HTTP   func(tenant string, limits config.Limits) *http.Client
+	HTTP   func(tenant string, limits netconf.Limits) *http.Client
 	Tokens mpesa.ShareTokens
 	// Simulate is nil outside payhub dev. It serves a simulated provider, and returns its address and the one that it calls back.
 	Simulate func(provider string) (url, callbackURL string, err error)
@@ -54,7 +56,7 @@ type Connector struct {
 	Path      string
 }
 
-func (w *Workers) tenants() []config.Tenant { return w.Settings.Hub.Tenants }
+func (w *Workers) tenants() []tenant.Tenant { return w.Settings.Hub.Tenants }
 
 // simulated returns empty addresses outside payhub dev.
 func (w *Workers) simulated(provider string) (url, callbackURL string, err error) {

@@ -39,8 +39,8 @@ func newService(t *testing.T) (*refund.Service, *engine) {
 	paid := &payment.Payment{Legs: legs, Operations: []*payment.Operation{{Kind: payment.Transfer, State: payment.Done}}}
 	e.add(record.JournalSignal, payment.SignalRecovered, payment.Signal{Recovered: paid})
 	tenants, err := tenant.New(
-		tenant.Tenant{ID: "green", Scheme: tenant.SchemeLocal, Flow: "flow", AccountSystem: "ledger"},
-		tenant.Tenant{ID: "blue", Scheme: tenant.SchemeLocal, Flow: "flow", AccountSystem: "ledger"},
+		tenant.Tenant{ID: "green"},
+		tenant.Tenant{ID: "blue"},
 	)
 	if err != nil {
 		t.Fatal(err)

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/internal/payment"
 )
 
@@ -18,8 +18,8 @@ func (s Set) OfAgreement(tenant, id string) []Grant { return s.agreements[proces
 // PaysFromHolder reports whether the grant of an agreement debits its holder.
 func (g Grant) PaysFromHolder() bool { return g.From.Party == contract.VarHolder }
 
-func (s Set) addOfAgreement(t config.Tenant, written config.Grant, g Grant) (err error) {
-	endOf := func(end config.GrantEnd, parties ...string) (End, error) {
+func (s Set) addOfAgreement(t tenant.Tenant, written tenant.Grant, g Grant) (err error) {
+	endOf := func(end tenant.GrantEnd, parties ...string) (End, error) {
 		switch {
 		case end.Account != "":
 			return s.endOf(t, end)
@@ -35,7 +35,7 @@ func (s Set) addOfAgreement(t config.Tenant, written config.Grant, g Grant) (err
 		return fmt.Errorf("to: %w", err)
 	}
 	at := process{t.ID, written.Process}
-	isOfOtherKind := func(other config.Grant) bool { return other.Process == at.id && !other.IsOfAgreement() }
+	isOfOtherKind := func(other tenant.Grant) bool { return other.Process == at.id && !other.IsOfAgreement() }
 	switch {
 	case g.From == g.To:
 		return errors.New("from and to are both the holder")

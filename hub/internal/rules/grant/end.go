@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/amscall"
@@ -42,7 +41,7 @@ func ParseEnd(text string) (End, error) {
 	return End{Party: party, Attribute: attribute}, nil
 }
 
-func (s Set) endOf(t config.Tenant, written config.GrantEnd) (End, error) {
+func (s Set) endOf(t tenant.Tenant, written tenant.GrantEnd) (End, error) {
 	if written.Account == "" {
 		end, err := ParseEnd(written.Party)
 		if err != nil {
@@ -53,11 +52,7 @@ func (s Set) endOf(t config.Tenant, written config.GrantEnd) (End, error) {
 	if written.Party != "" {
 		return End{}, errors.New("set either an account or a party")
 	}
-	var owner tenant.Tenant
-	for _, further := range t.AccountSystems {
-		owner.Systems = append(owner.Systems, tenant.System{ID: further.ID})
-	}
-	end := End{account: written.Account, system: owner.SystemOfAccount(written.Account)}
+	end := End{account: written.Account, system: t.SystemOfAccount(written.Account)}
 	if kind := s.unfitKind(end.fixedAt(t.ID)); kind != "" {
 		return end, errors.New("the account is " + kind)
 	}

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/flows/contract/money"
-	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/rules/velocity"
 	"github.com/payhub/payhub/internal/payment"
 )
@@ -49,13 +49,13 @@ type (
 )
 
 // IsNamed reports whether a grant has any key of the named form.
-func IsNamed(g config.Grant) bool {
-	return g.Name != "" || g.Most != "" || g.From != config.GrantEnd{} || g.To != config.GrantEnd{}
+func IsNamed(g tenant.Grant) bool {
+	return g.Name != "" || g.Most != "" || g.From != tenant.GrantEnd{} || g.To != tenant.GrantEnd{}
 }
 
 // NewSet validates the tenants' grants. retention is the engine's, which must outlast a limit's period. checkPayee validates an
 // identifier as a payment's entrance would.
-func NewSet(tenants []config.Tenant, retention time.Duration, checkPayee func(config.GrantedPayee) error) (Set, error) {
+func NewSet(tenants []tenant.Tenant, retention time.Duration, checkPayee func(tenant.GrantedPayee) error) (Set, error) {
 	set := Set{grants: map[key]Grant{}, unnamed: map[string][]Unnamed{}, pooled: map[account]string{}, agreements: map[process][]Grant{}}
 	for _, t := range tenants {
 		for _, id := range t.SuspenseAccounts {
@@ -83,7 +83,7 @@ var errSameName = errors.New("an earlier grant has the same name and process")
 
 var validName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9_-]{0,31}$`)
 
-func (s Set) addNamed(t config.Tenant, written config.Grant, retention time.Duration) (err error) {
+func (s Set) addNamed(t tenant.Tenant, written tenant.Grant, retention time.Duration) (err error) {
 	g, at := Grant{Name: written.Name}, key{t.ID, written.Process, written.Name}
 	_, isTaken := s.grants[at]
 	switch {
@@ -116,7 +116,7 @@ func (s Set) addNamed(t config.Tenant, written config.Grant, retention time.Dura
 }
 
 // checkSide rejects a grant that its committed hook could never use.
-func (g Grant) checkSide(hooks config.Hooks, process string) error {
+func (g Grant) checkSide(hooks tenant.Hooks, process string) error {
 	own, other := hooks.Payer, hooks.Payee
 	if g.Party() == payment.PayeeLeg {
 		own, other = other, own
@@ -148,7 +148,7 @@ func (g Grant) checkEnds() error {
 const maxCountEver = 1000
 
 // limitOf validates the limit of a grant, with or without a name.
-func limitOf(t config.Tenant, written config.Grant, retention time.Duration) (limit payment.GrantLimit, err error) {
+func limitOf(t tenant.Tenant, written tenant.Grant, retention time.Duration) (limit payment.GrantLimit, err error) {
 	limit = payment.GrantLimit{
 		Process: written.Process, Period: written.Limit.Period, Count: written.Limit.Count,
 		TimeZone: cmp.Or(t.Reconciliation.TimeZone, t.AccountSystem.TimeZone),
@@ -183,16 +183,4 @@ func limitOf(t config.Tenant, written config.Grant, retention time.Duration) (li
 func (s Set) Find(tenant, process, name string) (Grant, bool) {
 	g, isGranted := s.grants[key{tenant, process, name}]
 	return g, isGranted
-}
-
-// Attributes lists the attributes of accounts that a tenant's grants name.
-func Attributes(t config.Tenant) (names []string) {
-	for _, g := range t.Grants {
-		for _, written := range []config.GrantEnd{g.From, g.To} {
-			if end, err := ParseEnd(written.Party); err == nil && end.Attribute != "" {
-				names = append(names, end.Attribute)
-			}
-		}
-	}
-	return names
 }

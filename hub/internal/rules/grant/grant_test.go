@@ -5,25 +5,25 @@ import (
 	"testing"
 	"time"
 
-	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/internal/payment"
 )
 
-func setOf(from, to config.GrantEnd) (Set, error) {
-	written := config.Grant{
-		Name: "g", Process: "flow", From: from, To: to, Most: "5", Limit: config.PayerLimit{Period: "day", Amount: "9", Currency: "USD"},
+func setOf(from, to tenant.GrantEnd) (Set, error) {
+	written := tenant.Grant{
+		Name: "g", Process: "flow", From: from, To: to, Most: "5", Limit: tenant.PayerLimit{Period: "day", Amount: "9", Currency: "USD"},
 	}
-	green := config.Tenant{
-		ID: "green", Grants: []config.Grant{written}, EscrowAccounts: []string{"escrow"}, SuspenseAccounts: map[string]string{"USD": "held"},
+	green := tenant.Tenant{
+		ID: "green", Grants: []tenant.Grant{written}, EscrowAccounts: []string{"escrow"}, SuspenseAccounts: map[string]string{"USD": "held"},
 	}
-	return NewSet([]config.Tenant{green}, 90*24*time.Hour, nil)
+	return NewSet([]tenant.Tenant{green}, 90*24*time.Hour, nil)
 }
 
-func endOf(text string) config.GrantEnd {
+func endOf(text string) tenant.GrantEnd {
 	if account, isFixed := strings.CutPrefix(text, "#"); isFixed {
-		return config.GrantEnd{Account: account}
+		return tenant.GrantEnd{Account: account}
 	}
-	return config.GrantEnd{Party: text}
+	return tenant.GrantEnd{Party: text}
 }
 
 func TestAGrantServesOneParty(t *testing.T) {

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/internal/payment"
 )
 
@@ -15,14 +15,14 @@ type Unnamed struct {
 	// Version is a number or a version tag.
 	Version string
 	Payer   string
-	Payees  []config.GrantedPayee
+	Payees  []tenant.GrantedPayee
 	Limit   payment.GrantLimit
 }
 
 // OfProcess returns the grants without a name that a process has. All are of one tenant.
 func (s Set) OfProcess(process string) []Unnamed { return s.unnamed[process] }
 
-func (s Set) addUnnamed(t config.Tenant, written config.Grant, retention time.Duration, checkPayee func(config.GrantedPayee) error) error {
+func (s Set) addUnnamed(t tenant.Tenant, written tenant.Grant, retention time.Duration, checkPayee func(tenant.GrantedPayee) error) error {
 	if written.Process == "" || written.Version == "" || written.Payer == "" || len(written.Payees) == 0 {
 		return errors.New("set process, version, payer and payees")
 	}

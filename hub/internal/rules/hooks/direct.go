@@ -37,6 +37,6 @@ func CheckDirectStart(tenants *tenant.Directory, processID, variables string) (i
 func isPaymentFlow(tenants *tenant.Directory, processID string) bool {
 	flow, _ := flows.Find(processID)
 	all := tenants.All()
-	bound := slices.ContainsFunc(all, func(t tenant.Tenant) bool { return t.Flow == processID })
+	bound := slices.ContainsFunc(all, func(t tenant.Tenant) bool { return t.Flow() == processID })
 	return flow.Payment || bound || RunsHooks(processID, all...)
 }

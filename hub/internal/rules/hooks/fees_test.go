@@ -14,7 +14,7 @@ import (
 
 func bindTariff() []contract.HookCall {
 	bank := tenant.Tenant{ID: "bank"}
-	bank.Hooks.Payer = contract.RoleHooks{Fees: []contract.FeesBinding{{Decision: "tariff"}}, FeeAccount: "fees"}
+	bank.Hooks.Payer = tenant.RoleHooks{Fees: []tenant.FeesBinding{{Decision: "tariff"}}, FeeAccount: "fees"}
 	return hooks.Bind(new(sdk.Once), hooks.Parties{Payer: bank, Owner: bank.ID, Currency: "USD"})
 }
 

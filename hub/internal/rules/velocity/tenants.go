@@ -9,7 +9,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract/money"
-	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/internal/payment"
 )
 
@@ -17,7 +17,7 @@ import (
 type TenantLimits map[string]Limits
 
 // ReadLimits validates the payerLimits of all tenants. retention is that of the engine's idempotency keys.
-func ReadLimits(engine *sdk.Client, tenants []config.Tenant, retention time.Duration) (TenantLimits, error) {
+func ReadLimits(engine *sdk.Client, tenants []tenant.Tenant, retention time.Duration) (TenantLimits, error) {
 	byTenant := TenantLimits{}
 	for _, t := range tenants {
 		if len(t.PayerLimits) == 0 {
@@ -58,7 +58,7 @@ func (t TenantLimits) Free(ctx context.Context, p *payment.Payment, r payment.Re
 	return limits.Free(ctx, p, r)
 }
 
-func payerLimit(written config.PayerLimit, retention time.Duration) (limit Limit, err error) {
+func payerLimit(written tenant.PayerLimit, retention time.Duration) (limit Limit, err error) {
 	limit = Limit{Period: Period(written.Period), Count: written.Count, Attribute: written.Attribute, Value: written.Value}
 	length, known := Periods[limit.Period]
 	switch {

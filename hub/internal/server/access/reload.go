@@ -5,6 +5,7 @@ import (
 	"reflect"
 
 	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/internal/auth/guard"
 )
 
@@ -66,7 +67,7 @@ func grants(roles []config.RoleBinding) (lines []string) {
 }
 
 // SetTenants replaces the tenants, and with them their clients.
-func (a *Control) SetTenants(tenants []config.Tenant) {
+func (a *Control) SetTenants(tenants []tenant.Tenant) {
 	if a.Guard != nil {
 		_ = a.update(func(c *config.Config) { c.Hub.Tenants = tenants }) // only roles can be invalid
 	}

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/internal/auth"
 )
 
@@ -33,7 +34,7 @@ func TestRolesAndClientsChangeWithoutARestart(t *testing.T) {
 			t.Errorf("%s: error %v, may read: %t", step.name, err, may(auth.Read, ""))
 		}
 	}
-	a.SetTenants([]config.Tenant{{ID: "redbank", Clients: []string{"ada"}}})
+	a.SetTenants([]tenant.Tenant{{ID: "redbank", Clients: []string{"ada"}}})
 	if !may(auth.Pay, "redbank") {
 		t.Error("the client of a new tenant may not pay")
 	}

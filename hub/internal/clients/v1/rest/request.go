@@ -123,7 +123,7 @@ func readBody(r *http.Request, route Route) ([]byte, error) {
 func (s *Server) verify(r *Request) error {
 	verifier := s.Verifiers[r.Tenant.ID]
 	if verifier == nil {
-		if mode := signature.Scheme(r.Tenant.SignatureMode); mode != "" && mode != signature.Off {
+		if mode := signature.Scheme(r.Tenant.Signature.Mode); mode != "" && mode != signature.Off {
 			return errors.New("the tenant's signature keys are not loaded")
 		}
 		return nil

@@ -34,7 +34,7 @@ func signedServer(t *testing.T, route Route) (s Server, sign func(r *http.Reques
 	public := pem.EncodeToMemory(&pem.Block{Type: "PUBLIC KEY", Bytes: must(x509.MarshalPKIXPublicKey(key.Public()))})
 	now := time.Unix(1_800_000_000, 0)
 	s = Server{
-		Mux: http.NewServeMux(), Tenants: must(tenant.New(tenant.Tenant{ID: "bank", Flow: "pay", Scheme: "local", AccountSystem: "ledger"})),
+		Mux: http.NewServeMux(), Tenants: must(tenant.New(tenant.Tenant{ID: "bank"})),
 		Verifiers: map[string]*signature.Verifier{"bank": must(signature.NewVerifier(signature.JWS, public))},
 		Now:       func() time.Time { return now }, Log: slog.New(slog.DiscardHandler),
 	}

@@ -57,7 +57,7 @@ func (k *Kinds) isReservedSuspense(tenantID, account string) bool {
 		return false
 	}
 	owner, _ := k.Tenants.Get(tenantID) // An unknown tenant has none.
-	return slices.Contains(slices.Collect(maps.Values(owner.Checks.ReservedSuspense)), account)
+	return slices.Contains(slices.Collect(maps.Values(owner.SuspenseAccounts)), account)
 }
 
 func (k *Kinds) fundingEffect(_ context.Context, a contract.OperatorAction) (action.Effect, error) {

@@ -1,10 +1,6 @@
-package config
+package tenant
 
-import (
-	"reflect"
-
-	"github.com/payhub/payhub/flows/contract"
-)
+import "github.com/payhub/payhub/flows/contract"
 
 // Grant lets a process start payments. One with a name is for a payment's flow, a committed hook or an agreement, and has From, To and
 // Most. One without is for any other process, and has Version, Payer and Payees.
@@ -63,10 +59,19 @@ type GrantEnd struct {
 	Party string `koanf:"party" yaml:"party"`
 }
 
-// grantEnd reads an end that is written as a plain string.
-func grantEnd(_, to reflect.Type, data any) (any, error) {
-	if party, isText := data.(string); isText && to == reflect.TypeFor[GrantEnd]() {
-		return map[string]any{"party": party}, nil
-	}
-	return data, nil
+// PayerLimit bounds the payments from one account in a calendar period of reconciliation.timeZone.
+type PayerLimit struct {
+	// Period is hour, day, week or month. A named grant may also have ever, with a count of at most 1000.
+	Period string `koanf:"period"`
+	// Count is the most payments; 0 is no bound.
+	Count int `koanf:"count"`
+	// Amount is the most that they add up to, without fees; empty is no bound.
+	Amount string `koanf:"amount"`
+	// Currency is required with amount. The limit then applies only to payments in it.
+	Currency string `koanf:"currency"`
+	// Attribute, such as tier, restricts the limit to the accounts in which it has Value. An account whose value is missing, or is that
+	// of no limit, gets all limits on the attribute.
+	Attribute string `koanf:"attribute"`
+	// Value is required with attribute.
+	Value string `koanf:"value"`
 }

@@ -1,4 +1,4 @@
-package config
+package tenant
 
 import "time"
 
@@ -19,14 +19,13 @@ type Reconciliation struct {
 }
 
 // validate checks the settings of a tenant.
-func (r Reconciliation) validate(tenant string, refuse func(key, format string, args ...any)) {
-	r.MaxExplained.validate(tenant, "maxExplained", refuse)
-	r.MaxExplainedPerDay.validate(tenant, "maxExplainedPerDay", refuse)
+func (r Reconciliation) validate(reject rejecter) {
+	r.MaxExplained.validate("maxExplained", reject)
+	r.MaxExplainedPerDay.validate("maxExplainedPerDay", reject)
 	if _, err := time.LoadLocation(r.TimeZone); err != nil {
-		refuse("hub.tenants", "has a tenant %q whose reconciliation.timeZone is %q: must be a time zone such as Africa/Nairobi",
-			tenant, r.TimeZone)
+		reject("reconciliation.timeZone is %q: must be a time zone such as Africa/Nairobi", r.TimeZone)
 	}
 	if at, err := time.Parse("15:04", r.Daily); r.Daily != "" && (err != nil || at.Format("15:04") != r.Daily) {
-		refuse("hub.tenants", `has a tenant %q whose reconciliation.daily is %q: must be a time of day such as "02:00"`, tenant, r.Daily)
+		reject(`reconciliation.daily is %q: must be a time of day such as "02:00"`, r.Daily)
 	}
 }

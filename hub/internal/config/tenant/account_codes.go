@@ -1,9 +1,11 @@
-package config
+package tenant
 
 import (
 	"maps"
 	"slices"
 	"strings"
+
+	"github.com/payhub/payhub/hub/internal/config/phee"
 )
 
 // AccountRule chooses the ledger account of a statement's row. The first one that fits counts.
@@ -15,16 +17,13 @@ type AccountRule struct {
 }
 
 // validateAccountCodes rejects a code for an account that the tenant's journal cannot have, and an incomplete rule.
-func validateAccountCodes(t Tenant, refuse func(key, format string, args ...any)) {
+func validateAccountCodes(t Tenant, reject rejecter) {
 	for i, rule := range t.Reconciliation.AccountRules {
 		if strings.TrimSpace(rule.Text) == "" || strings.TrimSpace(rule.Account) == "" {
-			refuse("hub.tenants", "has a tenant %q whose reconciliation.accountRules[%d] lacks its text or its account", t.ID, i)
+			reject("reconciliation.accountRules[%d] lacks its text or its account", i)
 		}
 	}
-	rails := []string{"mpesa", "mojaloop", "scheme"} // those of flows without legs
-	for _, r := range t.Rails {
-		rails = append(rails, r.ID)
-	}
+	rails := slices.Concat(phee.ProviderRails, t.RailIDs())
 	for _, name := range slices.Sorted(maps.Keys(t.Reconciliation.AccountCodes)) {
 		account, place, qualified := strings.Cut(name, ":")
 		known := false
@@ -39,8 +38,8 @@ func validateAccountCodes(t Tenant, refuse func(key, format string, args ...any)
 			known = place != ""
 		}
 		if !known {
-			refuse("hub.tenants", "has a tenant %q whose reconciliation.accountCodes has %q, which is no account of its journal: "+
-				"see docs/guides/operate/close-the-day.md", t.ID, name)
+			reject("reconciliation.accountCodes has %q, which is no account of its journal: "+
+				"see docs/guides/operate/close-the-day.md", name)
 		}
 	}
 }

@@ -1,6 +1,10 @@
-package config
+package tenant
 
-import "time"
+import (
+	"time"
+
+	"github.com/payhub/payhub/hub/internal/config/netconf"
+)
 
 // Mojaloop is a tenant's part in a Mojaloop scheme. Its own endpoints are below scheme.listen.
 type Mojaloop struct {
@@ -33,9 +37,9 @@ type Mojaloop struct {
 	// UnsignedParties accepts PUT /parties without a signature, as Mojaloop's reference SDK sends it by default.
 	UnsignedParties bool `koanf:"unsignedParties"`
 	// TLS is the client certificate for the switch, and the switch's CA.
-	TLS Certificates `koanf:"tls"`
+	TLS netconf.Certificates `koanf:"tls"`
 	// OAuth gets the token for the hub's gateway; empty sends none.
-	OAuth OAuth `koanf:"oauth"`
+	OAuth netconf.OAuth `koanf:"oauth"`
 	// Reserve responds to a transfer with RESERVED instead of COMMITTED. The default is true in flows with legs, and false in others.
 	Reserve *bool `koanf:"reserve"`
 	// MaxFeePercent is the highest fee that a payee's DFSP may add to a RECEIVE amount, in percent of it; 0 is 10.
@@ -61,9 +65,9 @@ type ConnectionManager struct {
 	// URL is its API, e.g. https://mcm.example/api; empty is none.
 	URL string `koanf:"url" setting:"url"`
 	// OAuth gets its token; empty sends none.
-	OAuth OAuth `koanf:"oauth"`
+	OAuth netconf.OAuth `koanf:"oauth"`
 	// TLS is the client certificate for it, and its CA.
-	TLS Certificates `koanf:"tls"`
+	TLS netconf.Certificates `koanf:"tls"`
 	// RotateDays is the age in days at which the hub replaces its signing key with one derived from signKey; 0 is never.
 	RotateDays int `koanf:"rotateDays" setting:"public"`
 	// RotateAt is the time of day of a rotation, after midnight UTC, e.g. 2h30m. Outgoing payments wait for about two minutes then.
@@ -72,35 +76,42 @@ type ConnectionManager struct {
 	Propagation time.Duration `koanf:"propagation"`
 }
 
-// GSMA is a mobile money provider with the GSMA Mobile Money API.
-type GSMA struct {
-	// URL is the provider's API, e.g. https://provider.example/v1.2/mm; empty is none.
-	URL string `koanf:"url" setting:"url"`
-	// CallbackURL is where the provider reaches this hub's listener callbacks.listen; empty polls for results.
-	CallbackURL string `koanf:"callbackUrl" setting:"url"`
-	// APIKey and ClientID are sent when set (X-API-Key, X-Client-Id).
-	APIKey   string `koanf:"apiKey" setting:"secret"`
-	ClientID string `koanf:"clientId" setting:"user"`
-	// OAuth gets the bearer token for the provider; empty sends none.
-	OAuth OAuth `koanf:"oauth"`
-	// Limits apply to the provider, like accountSystem.limits.
-	Limits Limits `koanf:"limits" setting:"public"`
+// FormatISO20022 is the value of mojaloop.format for a scheme that uses ISO 20022 messages.
+const FormatISO20022 = "iso20022"
+
+func (m Mojaloop) validateFormat(reject rejecter) {
+	if m.Format != FormatISO20022 {
+		return
+	}
+	if m.Version != "" && m.Version != "2.0" {
+		reject("it has mojaloop.version %s, and ISO 20022 needs 2.0: remove the setting", m.Version)
+	}
+	if m.ILP != "" && m.ILP != "v4" {
+		reject("it has mojaloop.ilp %s, and ISO 20022 needs v4: remove the setting", m.ILP)
+	}
 }
 
-// MPESA is a business at M-PESA's Daraja API. All of it is needed where there is a URL.
-type MPESA struct {
-	// URL is the API, e.g. https://api.safaricom.co.ke; empty is none.
-	URL string `koanf:"url" setting:"url"`
-	// CallbackURL is where M-PESA reaches this hub's listener callbacks.listen.
-	CallbackURL string `koanf:"callbackUrl" setting:"url"`
-	// Shortcode is the business that is paid, Passkey its secret for pushes.
-	Shortcode string `koanf:"shortcode" setting:"public"`
-	Passkey   string `koanf:"passkey" setting:"secret"`
-	// Till is the Buy Goods till that is paid, with Shortcode as its store or head office number; empty is a Pay Bill.
-	Till string `koanf:"till" setting:"public"`
-	// ConsumerKey and ConsumerSecret are exchanged for bearer tokens.
-	ConsumerKey    string `koanf:"consumerKey" setting:"secret"`
-	ConsumerSecret string `koanf:"consumerSecret" setting:"secret"`
-	// Limits apply to M-PESA, like accountSystem.limits.
-	Limits Limits `koanf:"limits" setting:"public"`
+func (m Mojaloop) validateRotation(reject rejecter) {
+	const maxDays = 3650
+	c := m.ConnectionManager
+	if c.RotateDays < 0 || c.RotateDays > maxDays {
+		reject("mojaloop.connectionManager.rotateDays is not from 0 to %d", maxDays)
+	}
+	if c.RotateDays > 0 && (c.URL == "" || m.SignKey == "") {
+		reject("it rotates its key without mojaloop.signKey or mojaloop.connectionManager.url")
+	}
+	if c.RotateAt < 0 || c.RotateAt >= 24*time.Hour || c.RotateAt%time.Second != 0 {
+		reject("mojaloop.connectionManager.rotateAt is not whole seconds below 24h")
+	}
+	if c.Propagation < 0 || c.Propagation > time.Hour {
+		reject("mojaloop.connectionManager.propagation is not from 0 to 1h")
+	}
+}
+
+func (m Mojaloop) validateProviders(reject rejecter) {
+	for _, provider := range m.FXProviders {
+		if provider.FSPID == "" || len(provider.Currencies) == 1 {
+			reject("it has an entry in mojaloop.fxProviders that has no fspId, or only one currency")
+		}
+	}
 }

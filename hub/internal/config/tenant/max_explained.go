@@ -1,4 +1,4 @@
-package config
+package tenant
 
 import (
 	"maps"
@@ -24,14 +24,14 @@ func (m MaxExplained) ByKind() map[string]map[string]string {
 	return all
 }
 
-func (m MaxExplained) validate(tenant, setting string, refuse func(key, format string, args ...any)) {
+func (m MaxExplained) validate(setting string, reject rejecter) {
 	all := m.ByKind()
 	for _, kind := range slices.Sorted(maps.Keys(all)) {
 		for _, currency := range slices.Sorted(maps.Keys(all[kind])) {
 			limit, err := money.ParseSigned(all[kind][currency], currency)
 			if err != nil || limit.Minor < 0 {
-				refuse("hub.tenants", "has a tenant %q whose reconciliation.%s.%s has %s: %q: "+
-					`must be a currency and an amount, such as USD: "50.00"`, tenant, setting, kind, currency, all[kind][currency])
+				reject("reconciliation.%s.%s has %s: %q: "+
+					`must be a currency and an amount, such as USD: "50.00"`, setting, kind, currency, all[kind][currency])
 			}
 		}
 	}

@@ -1,9 +1,13 @@
-package config
+package tenant
 
-import "time"
+import (
+	"time"
 
-// Directory resolves the names in a tenant's orders.
-type Directory struct {
+	"github.com/payhub/payhub/hub/internal/config/netconf"
+)
+
+// Beneficiaries is the directory that resolves the names in a tenant's orders.
+type Beneficiaries struct {
 	// Programs are those that callers name by X-Program-ID.
 	Programs []Program `koanf:"programs" setting:"public"`
 	// BeneficiaryTypes, such as PERSONAL_ID, are the types of the payees that the adapter resolves in every transfer and batch.
@@ -13,11 +17,11 @@ type Directory struct {
 	// Timeout bounds one request, which has up to 500 beneficiaries; 5 s.
 	Timeout time.Duration `koanf:"timeout"`
 	// OAuth gets the adapter's tokens by the client credentials grant.
-	OAuth OAuth `koanf:"oauth"`
+	OAuth netconf.OAuth `koanf:"oauth"`
 	// Scopes are requested with the OAuth token.
 	Scopes []string `koanf:"scopes" setting:"public"`
 	// TLS is the client certificate, and the CA of the adapter and its token endpoint.
-	TLS Certificates `koanf:"tls"`
+	TLS netconf.Certificates `koanf:"tls"`
 }
 
 // Program is a programme that pays beneficiaries.

@@ -1,11 +1,26 @@
-package config
+// Package phee has the tenant's settings that only flows without legs read: those of Payment Hub EE, and payhub's retired ones.
+package phee
 
 import (
 	"net/url"
+	"regexp"
 	"time"
 
+	"github.com/payhub/payhub/internal/phee/dialect"
 	"github.com/payhub/payhub/internal/phee/observer"
 )
+
+// Settings are a part of each tenant.
+type Settings struct {
+	// GSMA is the tenant's mobile money provider.
+	GSMA GSMA `koanf:"gsma"`
+	// MPESA is the tenant's M-PESA business account, for collections.
+	MPESA MPESA `koanf:"mpesa"`
+	// Jobs declares what the tenant's own job types do with money in flows without legs. An undeclared job may have moved money.
+	Jobs []Job `koanf:"jobs" setting:"public"`
+	// PaymentHubEE is for a tenant that keeps Payment Hub EE's connectors or callers.
+	PaymentHubEE PaymentHubEE `koanf:"paymentHubEE"`
+}
 
 // Job declares what the jobs of one type do with money.
 type Job struct {
@@ -46,8 +61,8 @@ type Validator struct {
 }
 
 // Declarations returns the tenant's jobs.
-func (t Tenant) Declarations() (all []observer.Declaration) {
-	for _, j := range t.Jobs {
+func (s Settings) Declarations() (all []observer.Declaration) {
+	for _, j := range s.Jobs {
 		all = append(all, observer.Declaration{
 			Type: j.Type, Step: observer.Step(j.Step), Done: j.Done, Rejected: j.Rejected, ByMessage: j.ByMessage, Receipt: j.Receipt,
 		})
@@ -55,33 +70,49 @@ func (t Tenant) Declarations() (all []observer.Declaration) {
 	return all
 }
 
-func (t Tenant) validatePaymentHubEE(refuse func(key, format string, args ...any)) {
-	reject := func(format string, args ...any) {
-		refuse("hub.tenants", "has a tenant %q "+format, append([]any{t.ID}, args...)...)
+// Dialect returns the forms of Payment Hub EE, without a time zone.
+func (p PaymentHubEE) Dialect() *dialect.Settings {
+	validators := map[string]string{}
+	for _, v := range p.Validators {
+		validators[v.AMS] = v.URL
+	}
+	return &dialect.Settings{NotifySuccess: p.NotifySuccess, NotifyFailure: p.NotifyFailure, Timer: p.Timer, Validators: validators}
+}
+
+// amsName may be put into the id of a flow.
+var amsName = regexp.MustCompile(`^[A-Za-z0-9_-]{1,32}$`)
+
+// Validate calls reject for each invalid setting.
+func (s Settings) Validate(reject func(format string, args ...any)) {
+	if s.GSMA.Limits.HasNegative() {
+		reject("it has a negative number in gsma.limits: 0 is no limit")
+	}
+	if s.MPESA.Limits.HasNegative() {
+		reject("it has a negative number in mpesa.limits: 0 is no limit")
 	}
 	declared := map[string]bool{}
-	for _, d := range t.Declarations() {
+	for _, d := range s.Declarations() {
 		if err := d.Check(); err != nil {
-			reject("whose declaration of %q in jobs is invalid: %v", d.Type, err)
+			reject("the declaration of %q in jobs is invalid: %v", d.Type, err)
 		}
 		if declared[d.Type] {
-			reject("with %q twice in jobs", d.Type)
+			reject("it has %q twice in jobs", d.Type)
 		}
 		declared[d.Type] = true
 	}
-	own := t.PaymentHubEE
+	own := s.PaymentHubEE
 	if !own.Enabled && (own.NotifySuccess || own.NotifyFailure || own.Timer != 0 || len(own.Validators) > 0) {
-		reject("whose paymentHubEE has no effect without enabled: true")
+		reject("paymentHubEE has no effect without enabled: true")
 	}
 	if own.Timer < 0 || own.Timer%time.Second != 0 {
-		reject("whose paymentHubEE.timer is not a positive number of whole seconds")
+		reject("paymentHubEE.timer is not a positive number of whole seconds")
 	}
 	validated := map[string]bool{}
 	for _, v := range own.Validators {
 		address, err := url.Parse(v.URL)
 		isHTTP := err == nil && address.Host != "" && (address.Scheme == "http" || address.Scheme == "https")
-		if !isHTTP || !keyName.MatchString(v.AMS) || validated[v.AMS] {
-			reject("with an invalid entry in paymentHubEE.validators: each needs an ams of its own, such as fineract, and an HTTP url")
+		if !isHTTP || !amsName.MatchString(v.AMS) || validated[v.AMS] {
+			reject("it has an invalid entry in paymentHubEE.validators: each needs an ams of its own, such as fineract, and an HTTP url")
 		}
 		validated[v.AMS] = true
 	}
