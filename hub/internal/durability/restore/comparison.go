@@ -1,0 +1,138 @@
+package restore
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/payhub/payhub/connectors/sdk"
+	enginenode "github.com/payhub/payhub/engine/node"
+	"github.com/payhub/payhub/hub/internal/records/register"
+	"github.com/payhub/payhub/hub/internal/records/restored"
+	"github.com/payhub/payhub/internal/platform/periodic"
+	"github.com/payhub/payhub/internal/platform/retry"
+)
+
+// storeComparison stops the hub once a partition's leader has found another log in the archive or the operations store. Each gateway
+// runs one. Until its first result the gateway does not say whether a recovery is awaited, so no money moves through it.
+type storeComparison struct {
+	process
+	client   *sdk.Client
+	recorded map[restored.Finding]bool
+	compared chan struct{}
+	release  func()
+	// hasOtherLog is the result of the last comparison.
+	hasOtherLog atomic.Bool
+}
+
+const otherLogWarning = "a store has records that the engine lacks, so the hub pays nothing unless that loss was accepted; " +
+	"run payhub doctor"
+
+func newStoreComparison(p process) *storeComparison {
+	compared := make(chan struct{})
+	release := sync.OnceFunc(func() { close(compared) })
+	return &storeComparison{process: p, recorded: map[restored.Finding]bool{}, compared: compared, release: release}
+}
+
+// mayHaveWitness reports whether a store can show that the engine went back. Only a node with the engine knows that none can.
+func mayHaveWitness(n *node) bool {
+	return n.Backup.ArchivesLog() || n.Operations.Store != "none" || !n.HasRole("engine")
+}
+
+func (c *storeComparison) start(client *sdk.Client) {
+	c.client = client
+	if !mayHaveWitness(c.node) {
+		c.release()
+		return
+	}
+	c.onWarnings(func() []string { // The node stays ready, because operators need it to end the stop.
+		if c.hasOtherLog.Load() {
+			return []string{otherLogWarning}
+		}
+		return nil
+	})
+	c.background(func(ctx context.Context) {
+		c.compareFirst(ctx)
+		c.telemetry.Jobs.Run(ctx, periodic.StoreComparison, func(ctx context.Context, _ time.Time) error {
+			return c.record(ctx, exporterStates(ctx, c.process))
+		})
+	})
+}
+
+func (c *storeComparison) await(ctx context.Context) error {
+	select {
+	case <-c.compared:
+		return nil
+	case <-ctx.Done():
+		return errors.New("the engine has not been compared with its stores yet")
+	}
+}
+
+// compareFirst waits for the verdict of each partition. A store that hangs or a partition without a leader must not stop payments, so
+// the wait ends [ownStoresWait] after the first leader has responded.
+func (c *storeComparison) compareFirst(ctx context.Context) {
+	var firstResponse time.Time
+	for range (retry.Backoff{First: 5 * time.Millisecond, Max: 200 * time.Millisecond}).Attempts(ctx) {
+		states := exporterStates(ctx, c.process)
+		partitions := len(c.cluster.member().Router().PartitionIDs())
+		if hasLeader := len(states.Silent) < partitions; hasLeader && firstResponse.IsZero() {
+			firstResponse = time.Now()
+		}
+		isComplete := partitions > 0 && len(states.Silent) == 0 && haveCompared(states.Exporters, partitions)
+		isOverdue := !firstResponse.IsZero() && time.Since(firstResponse) > ownStoresWait
+		if c.record(ctx, states) == nil && (isComplete || isOverdue) {
+			c.release()
+			return
+		}
+	}
+}
+
+// haveCompared reports whether the exporters of all partitions have started, and each witness has tried to open its store.
+func haveCompared(exporters []enginenode.ExporterState, partitions int) bool {
+	haveStarted := len(exporters) == 0
+	for _, e := range exporters {
+		haveStarted = haveStarted || len(e.Lags) >= partitions
+		for _, lag := range e.Lags {
+			if lag.IsComparing {
+				return false
+			}
+		}
+	}
+	return haveStarted
+}
+
+// record writes new findings to the log.
+func (c *storeComparison) record(ctx context.Context, states enginenode.ExporterStates) error {
+	ctx, cancel := context.WithTimeout(ctx, ownStoresWait)
+	defer cancel()
+	findings := otherLogs(states)
+	c.hasOtherLog.Store(len(findings) > 0)
+	for _, found := range findings {
+		if c.recorded[found] {
+			continue
+		}
+		err := restored.Stop(ctx, c.client, found)
+		if register.IsUndeployed(err) { // Without the hub's flows nothing is paid, and their deployment records the stop first.
+			continue
+		}
+		if err != nil {
+			return err
+		}
+		c.recorded[found] = true
+		c.log.Error(otherLogWarning, "exporter", found.Exporter, "partition", found.Partition)
+	}
+	return nil
+}
+
+func otherLogs(states enginenode.ExporterStates) (found []restored.Finding) {
+	for _, e := range states.Exporters {
+		for partition, lag := range e.Lags {
+			if lag.OtherLogAt > 0 {
+				found = append(found, restored.Finding{Exporter: e.ID, Partition: partition, Position: lag.OtherLogAt})
+			}
+		}
+	}
+	return found
+}
