@@ -16,7 +16,7 @@ import (
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/exporter/audit"
 	"github.com/payhub/payhub/exporter/file"
-	"github.com/payhub/payhub/hub/internal/server"
+	"github.com/payhub/payhub/internal/platform/signingkey"
 )
 
 // rotated writes records as a file exporter does, five to a file. Each run goes on at what an acknowledgement says.
@@ -43,7 +43,7 @@ func (r *rotated) files() string { return filepath.Join(r.dir, "audit") }
 // run exports records from a position to another, one second each, and gives the acknowledgement of each position.
 func (r *rotated) run(acknowledged export.Position, history string, from, to int64) (heads []export.Position) {
 	r.t.Helper()
-	key, err := server.SigningKey(filepath.Join(r.dir, "data", "audit.key"))
+	key, err := signingkey.Open(filepath.Join(r.dir, "data", "audit.key"))
 	e := audit.New(r.make(), audit.Options{Key: key, Version: "8.8.0"})
 	err = errors.Join(err, e.Configure(export.Context{ID: "file", Partition: 1, Acknowledged: acknowledged}), e.Open(r.t.Context()))
 	for at := from; at <= to; at++ {

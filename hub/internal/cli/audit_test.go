@@ -16,7 +16,7 @@ import (
 	"github.com/payhub/payhub/exporter/audit"
 	"github.com/payhub/payhub/exporter/file"
 	"github.com/payhub/payhub/hub/internal/cli/backups"
-	"github.com/payhub/payhub/hub/internal/server"
+	"github.com/payhub/payhub/internal/platform/signingkey"
 )
 
 // exportPayment sends the life of a small payment to a sink. It gives what the engine then knows to be delivered.
@@ -47,7 +47,7 @@ func exportPayment(t *testing.T, exporter string, sink audit.Sink, key ed25519.P
 // auditKeys makes the key of a data folder. It gives the public one as the command prints it.
 func auditKeys(t *testing.T, data string) (key ed25519.PrivateKey, public string) {
 	t.Helper()
-	key, err := server.SigningKey(filepath.Join(data, "audit.key"))
+	key, err := signingkey.Open(filepath.Join(data, "audit.key"))
 	if err != nil {
 		t.Fatal(err)
 	}

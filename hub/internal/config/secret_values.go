@@ -5,20 +5,17 @@ import (
 	"fmt"
 
 	"github.com/payhub/payhub/connectors/sdk/secret"
-	"github.com/payhub/payhub/hub/internal/config"
 )
 
-// secrets is the source of {{secrets.NAME}}.
-func secrets(c *config.Loaded) secret.Provider { return c.Connectors.SecretSource() }
-
-// resolveSecrets returns a copy of settings with each {{secrets.NAME}} replaced.
-func resolveSecrets(ctx context.Context, c *config.Loaded, settings map[string]any) (map[string]any, error) {
-	copied, err := withSecrets(ctx, secrets(c), settings)
+// ResolveSecrets returns a copy of settings with each {{secrets.NAME}} replaced.
+func (c *Loaded) ResolveSecrets(ctx context.Context, settings map[string]any) (map[string]any, error) {
+	copied, err := WithSecrets(ctx, c.Connectors.SecretSource(), settings)
 	resolved, _ := copied.(map[string]any)
 	return resolved, err
 }
 
-func withSecrets(ctx context.Context, from secret.Provider, v any) (any, error) {
+// WithSecrets does the same for any decoded value.
+func WithSecrets(ctx context.Context, from secret.Provider, v any) (any, error) {
 	switch v := v.(type) {
 	case string:
 		return secret.Resolve(ctx, from, v, nil)
@@ -26,7 +23,7 @@ func withSecrets(ctx context.Context, from secret.Provider, v any) (any, error) 
 		list := make([]any, len(v))
 		for i, item := range v {
 			var err error
-			if list[i], err = withSecrets(ctx, from, item); err != nil {
+			if list[i], err = WithSecrets(ctx, from, item); err != nil {
 				return nil, err
 			}
 		}
@@ -35,7 +32,7 @@ func withSecrets(ctx context.Context, from secret.Provider, v any) (any, error) 
 		object := make(map[string]any, len(v))
 		for name, item := range v {
 			var err error
-			if object[name], err = withSecrets(ctx, from, item); err != nil {
+			if object[name], err = WithSecrets(ctx, from, item); err != nil {
 				return nil, fmt.Errorf("%s: %w", name, err)
 			}
 		}

@@ -13,6 +13,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/clients/direct"
 	"github.com/payhub/payhub/hub/internal/config/netconf"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
+	"github.com/payhub/payhub/hub/internal/dev/sandbox"
 	"github.com/payhub/payhub/hub/internal/operators/action/admin"
 	"github.com/payhub/payhub/hub/internal/operators/backoffice"
 	"github.com/payhub/payhub/hub/internal/records/deployed"
@@ -43,7 +44,7 @@ func openAccess(n *node, certificates *certificate.Source) (*access.Control, err
 	}
 	if n.dev && n.options.Dev.KeyOutput != nil {
 		var err error
-		if o.SandboxKeys, err = prepareSandboxKey(n); err != nil {
+		if o.SandboxKeys, err = sandbox.PrepareKey(n.Loaded, n.options.Dev.KeyOutput); err != nil {
 			return nil, fmt.Errorf("--keys: %w", err)
 		}
 	}

@@ -22,6 +22,8 @@ import (
 	"github.com/payhub/payhub/hub/internal/config/netconf"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/connect"
+	"github.com/payhub/payhub/hub/internal/dev/sandbox"
+	"github.com/payhub/payhub/hub/internal/execution/ledgers"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/platform/failure"
 	"github.com/payhub/payhub/internal/platform/retry"
@@ -31,9 +33,9 @@ import (
 
 // openLedgers opens the built-in ledgers, by tenant, on a node with the role connectors. In dev they are seeded with accounts.
 func openLedgers(ctx context.Context, n *node) (map[string]*ledger.Ledger, error) {
-	ledgers := map[string]*ledger.Ledger{}
+	opened := map[string]*ledger.Ledger{}
 	if !n.HasRole("connectors") && !n.dev {
-		return ledgers, nil
+		return opened, nil
 	}
 	if err := os.MkdirAll(n.Engine.Data, 0o700); err != nil {
 		return nil, failure.New("start", "engine.data: "+err.Error(), "name a folder that this process may write")
@@ -46,27 +48,27 @@ func openLedgers(ctx context.Context, n *node) (map[string]*ledger.Ledger, error
 			tenant, url, owner string
 			connections        int
 		}
-		key := ledgerKey{t.ID, t.AccountSystem.URL, ledgerOwner(t), t.AccountSystem.Connections}
+		key := ledgerKey{t.ID, t.AccountSystem.URL, ledgers.Owner(t), t.AccountSystem.Connections}
 		books, err := keep(n, key, func(p process) (*ledger.Ledger, error) {
 			return startLedger(ctx, p.node, t)
 		})
 		if err != nil {
 			return nil, err
 		}
-		ledgers[t.ID] = books
+		opened[t.ID] = books
 	}
-	return ledgers, nil
+	return opened, nil
 }
 
 // startLedger opens a tenant's ledger. If its server is down, the node starts without it: other tenants and the quorum need the node.
 func startLedger(ctx context.Context, n *node, t tenant.Tenant) (*ledger.Ledger, error) {
 	path, hint := t.AccountSystem.URL, "check that the database of accountSystem.url exists, and its schema"
 	if path == "" {
-		path, hint = ledgerFile(n.Loaded, t.ID), "restore ledger-"+t.ID+".db from its backup: it is the only copy of these books"
+		path, hint = ledgers.File(n.Loaded, t.ID), "restore ledger-"+t.ID+".db from its backup: it is the only copy of these books"
 	}
 	var down error
 	books, err := ledger.Open(ctx, ledger.Options{
-		Path: path, Owner: ledgerOwner(t), Connections: t.AccountSystem.Connections, OnDown: func(cause error) { down = cause },
+		Path: path, Owner: ledgers.Owner(t), Connections: t.AccountSystem.Connections, OnDown: func(cause error) { down = cause },
 	})
 	if errors.Is(err, ledger.ErrOtherOwner) {
 		hint = "give each tenant a schema of its own; if they are to share their accounts, set accountSystem.ledgerOwner to that tenant"
@@ -75,7 +77,7 @@ func startLedger(ctx context.Context, n *node, t tenant.Tenant) (*ledger.Ledger,
 		return nil, failure.New("start", "ledger of "+t.ID+": "+err.Error(), hint)
 	}
 	n.onStop("ledger of "+t.ID, func(context.Context) error { return books.Close() })
-	if owner := ledger.OwnerOf(books); owner != "" && owner != ledgerOwner(t) {
+	if owner := ledger.OwnerOf(books); owner != "" && owner != ledgers.Owner(t) {
 		n.log.Error("a tenant uses the ledger of another one; see payhub doctor", "tenant", t.ID, "owner", owner)
 	}
 	if down != nil {
@@ -86,8 +88,6 @@ func startLedger(ctx context.Context, n *node, t tenant.Tenant) (*ledger.Ledger,
 	}
 	return books, nil
 }
-
-func ledgerOwner(t tenant.Tenant) string { return cmp.Or(t.AccountSystem.LedgerOwner, t.ID) }
 
 // awaitLedger finishes the start of a ledger that was down.
 func awaitLedger(ctx context.Context, n *node, t tenant.Tenant, books *ledger.Ledger) {
@@ -111,7 +111,7 @@ func seedLedger(ctx context.Context, n *node, t tenant.Tenant, books *ledger.Led
 	if !n.dev {
 		return nil
 	}
-	return errors.Join(amssim.Seed(ctx, books, t.ID), seedDevRail(ctx, n, t, books))
+	return sandbox.Seed(ctx, t, books)
 }
 
 // checkLedgerFiles fails if other members of a cluster may serve a tenant from ledger files of their own, and so each execute the same
@@ -179,7 +179,7 @@ func accountSystemSettings(n *node, t tenant.Tenant) (map[string]any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return resolveSecrets(context.Background(), n.Loaded, settings)
+	return n.ResolveSecrets(context.Background(), settings)
 }
 
 // accountSystemHandlers serve the money tasks and the ams.* jobs of all tenants.

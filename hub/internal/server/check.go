@@ -16,6 +16,8 @@ import (
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/config/netconf"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
+	"github.com/payhub/payhub/hub/internal/durability/exporters"
+	authguard "github.com/payhub/payhub/internal/auth/guard"
 	"github.com/payhub/payhub/internal/platform/failure"
 	"github.com/payhub/payhub/internal/platform/mask"
 	"github.com/payhub/payhub/internal/platform/signature"
@@ -67,7 +69,7 @@ func CheckStart(ctx context.Context, loaded *config.Loaded, warn func(string)) e
 func checkKeyFiles(c *config.Loaded, note func(key string, err error)) {
 	_, err := gossipKeys(c.Gossip)
 	note("", err)
-	_, err = pseudonymSeed(c.Mask, nil)
+	_, err = exporters.PseudonymSeed(c.Mask, nil)
 	note("", err)
 }
 
@@ -90,7 +92,7 @@ func checkNode(ctx context.Context, h *Host, note func(key string, err error), w
 	files("callbacks", n.HasRole("hub") && n.Callbacks.Listen != "", n.Callbacks.Security.Cert, n.Callbacks.Security.Key, "")
 	_, err := openAccess(n, nil)
 	note("", err)
-	keys, _ := readAPIKeys(n.Gateway.Security.APIKeys) // openAccess has reported a file that cannot be read
+	keys, _ := authguard.ReadValidKeys(n.Gateway.Security.APIKeys) // openAccess has reported a file that cannot be read
 	for _, k := range keys {
 		note("gateway.security.apiKeys: ", k.CheckTenants(n.TenantIDs()))
 	}
@@ -98,12 +100,12 @@ func checkNode(ctx context.Context, h *Host, note func(key string, err error), w
 	_, err = mask.New(mask.Options{Fields: n.Mask.Fields, Patterns: n.Mask.Patterns})
 	note("", err)
 	if n.HasRole("engine") {
-		_, err = readExporters(ctx, n.Loaded)
+		_, err = Exporters.Read(ctx, n.Loaded)
 		note("", err)
 		_, err = backupConfig(n.Backup)
 		note("", err)
 		if n.Operations.Source == "kafka" && n.Operations.Store != "none" {
-			_, err = kafkaExporter(ctx, n.Loaded, warn)
+			_, err = exporters.StoreSource(ctx, n.Loaded, warn)
 			note("operations.source is kafka: ", err)
 		}
 	}

@@ -61,7 +61,7 @@ func customSettings[C any](c *config.Loaded, kind string) (settings C, err error
 	if i := slices.IndexFunc(c.Connectors.Custom, func(e map[string]any) bool { return e["kind"] == kind }); i >= 0 {
 		entry = c.Connectors.Custom[i]
 	}
-	if entry, err = resolveSecrets(context.Background(), c, entry); err != nil {
+	if entry, err = c.ResolveSecrets(context.Background(), entry); err != nil {
 		return settings, err
 	}
 	delete(entry, "kind")

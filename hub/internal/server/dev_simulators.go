@@ -1,15 +1,13 @@
 package server
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
 	"github.com/payhub/payhub/hub/internal/config/tenant"
+	"github.com/payhub/payhub/hub/internal/dev/sandbox"
 	"github.com/payhub/payhub/hub/internal/dev/simulator"
 	"github.com/payhub/payhub/internal/platform/failure"
-	"github.com/payhub/payhub/internal/sim/amssim"
-	"github.com/payhub/payhub/internal/sim/simhub"
 )
 
 // simulateScheme runs a Mojaloop scheme for the tenants without mojaloop.hub, which only dev allows. It sets that key, so it must run
@@ -27,7 +25,7 @@ func simulateScheme(n *node, l *listeners) error {
 	if err := bindScheme(n, l); err != nil {
 		return err
 	}
-	hub, err := n.options.Dev.Scheme(schemeSetup(joining, l.address(listenScheme)))
+	hub, err := n.options.Dev.Scheme(sandbox.SchemeSetup(joining, l.address(listenScheme)))
 	if err != nil {
 		return err
 	}
@@ -43,18 +41,6 @@ func simulateScheme(n *node, l *listeners) error {
 	l.handleCommon("/sim/mojaloop/", handler)
 	l.serveTLS(listenMojaloop, handler, nil)
 	return nil
-}
-
-// schemeSetup registers tenants as participants at an address, with the parties of their seeded accounts.
-func schemeSetup(tenants []*tenant.Tenant, address string) (setup simhub.Setup) {
-	for _, t := range tenants {
-		fsp := cmp.Or(t.Mojaloop.FSPID, t.ID)
-		setup.Participants = append(setup.Participants, simhub.Participant{FSPID: fsp, URL: "http://" + address + "/fspiop/" + t.ID})
-		for _, p := range amssim.Parties(t.ID) {
-			setup.Parties = append(setup.Parties, simhub.Party{PartyIDType: p.Type, PartyIdentifier: p.Identifier, PartySubIDOrType: p.SubID, FSPID: fsp})
-		}
-	}
-	return setup
 }
 
 // rejoinScheme gives applied tenants the address of the simulated scheme, whose participants are fixed at the start.
@@ -91,4 +77,11 @@ func simulateProvider(h *Host, provider string) (url, callbackURL string, err er
 		return "http://" + p.listeners.address(listener), nil
 	})
 	return url, "http://" + h.listeners.address(listenHTTP), err
+}
+
+// addDevRail gives the paying tenant of payhub dev its simulated rail.
+func addDevRail(n *node, tenants []tenant.Tenant) {
+	if n.dev {
+		sandbox.AddRail(n.Loaded, tenants)
+	}
 }

@@ -56,7 +56,7 @@ func openDirectory(h *Host, tenantID string, c tenant.Beneficiaries) (d resolver
 
 func openDirectoryAdapter(n *node, tenantID string, c tenant.Beneficiaries) (_ *resolver.Adapter, err error) {
 	for _, text := range []*string{&c.URL, &c.OAuth.TokenURL, &c.OAuth.ClientID, &c.OAuth.ClientSecret} {
-		if *text, err = secret.Resolve(context.Background(), secrets(n.Loaded), *text, nil); err != nil {
+		if *text, err = secret.Resolve(context.Background(), n.Connectors.SecretSource(), *text, nil); err != nil {
 			return nil, err
 		}
 	}

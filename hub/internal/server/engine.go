@@ -2,28 +2,29 @@ package server
 
 import (
 	"context"
-	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"time"
 
 	"github.com/payhub/payhub/engine/backup"
-	"github.com/payhub/payhub/engine/export"
 	"github.com/payhub/payhub/engine/gateway/actuator"
 	enginenode "github.com/payhub/payhub/engine/node"
 	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/dev/processtest"
 	"github.com/payhub/payhub/hub/internal/durability/auditkey"
+	"github.com/payhub/payhub/hub/internal/durability/backupcheck"
+	"github.com/payhub/payhub/hub/internal/durability/exporters"
 	"github.com/payhub/payhub/hub/internal/durability/logarchive"
+	"github.com/payhub/payhub/hub/internal/operators/doctor/examine"
 	"github.com/payhub/payhub/hub/internal/server/telemetry"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/platform/failure"
 )
 
 // startEngine opens the node's log, joins the cluster and starts its partitions. It returns the operations store that they fill, if any.
-func startEngine(ctx context.Context, p process, clock *devClock) (store *ops.Store, err error) {
+func startEngine(ctx context.Context, p process, clock *processtest.Clock) (store *ops.Store, err error) {
 	n := p.node
-	sinks, err := readExporters(ctx, n.Loaded)
+	sinks, err := Exporters.Read(ctx, n.Loaded)
 	if err != nil {
 		return nil, err
 	}
@@ -34,7 +35,7 @@ func startEngine(ctx context.Context, p process, clock *devClock) (store *ops.St
 	if ownsProcess {
 		adviseHugePages()
 	}
-	keys := &auditKeys{cluster: p.cluster}
+	keys := &p.cluster.auditKey
 	c := enginenode.Config{
 		Data: filepath.Clean(n.Engine.Data), ID: int32(n.Engine.NodeID), Zone: n.Engine.Zone, Program: program(n),
 		Cluster: enginenode.Cluster{
@@ -46,15 +47,14 @@ func startEngine(ctx context.Context, p process, clock *devClock) (store *ops.St
 		Now: engineClock(clock), Fatal: n.fail, Logger: n.log, RaftLogger: telemetry.RaftLogger(n.log),
 	}
 	// The engine calls this once it has locked the data folder.
-	c.Exporters = func() (exporters []enginenode.Exporter, err error) {
+	c.Exporters = func() (_ []enginenode.Exporter, err error) {
 		if store, err = openStore(ctx, n); err != nil {
 			return nil, err
 		}
-		if exporters, err = storeExporters(ctx, n, store); err != nil {
-			return nil, err
-		}
-		audit, err := configuredExporters(n, keys, store, sinks)
-		return slices.Concat(exporters, audit, archiveExporters(n, keys, c.Backups.Store)), err
+		return exporters.Node{
+			Settings: n.Loaded, Log: n.log, Keys: keys, Store: store, Backups: c.Backups.Store, Payments: currentPayments{n.generations},
+			OnLoss: n.telemetry.Losses.Add, Background: n.background,
+		}.Open(ctx, sinks)
 	}
 	if c.Watch, err = watchPartitions(n); err != nil {
 		return nil, err
@@ -64,30 +64,33 @@ func startEngine(ctx context.Context, p process, clock *devClock) (store *ops.St
 			return nil, err
 		}
 		c.Heartbeat = n.Engine.Heartbeat
-		c.Network.Calls = map[string]func(context.Context, string, []byte) ([]byte, error){auditkey.CallName: keys.respond}
+		c.Network.Calls = map[string]func(context.Context, string, []byte) ([]byte, error){auditkey.CallName: keys.Respond}
 	}
 	if c.Backups, err = backupConfig(n.Backup); err != nil {
 		return nil, err
 	}
 	c.Backups.Jobs = n.telemetry.Jobs
-	monitorBackups(p, &c.Backups)
+	var monitor *logarchive.Monitor
+	if c.Backups.Store != nil { // Damage in the store triggers a backup.
+		monitor = backupcheck.NewMonitor(c.Backups.Store, n.Backup, n.log)
+		c.Backups.Archive = monitor
+	}
 	engine, err := enginenode.Open(ctx, c)
 	if err != nil {
 		return nil, failure.AtStart(err)
 	}
 	p.cluster.engine.Store(engine)
+	agree := keys.Join(engine)
 	answerMembers(p, engine)
 	n.onStop("engine", func(context.Context) error { return engine.Close() })
 	if n.Clustered() {
 		if err := awaitRaise(ctx, n, engine); err != nil {
 			return nil, err
 		}
-		n.background(keys.agree)
+		n.background(agree)
 		shareTokens(n, engine)
 	}
-	watchStore(n, engine, store)
-	startArchiveJobs(n, engine, c.Backups.Store)
-	startRestoreCheck(p, engine, keys)
+	startStoreJobs(p, engine, store, monitor)
 	reportEngine(n, engine)
 	return store, nil
 }
@@ -97,7 +100,7 @@ func answerMembers(p process, engine *enginenode.Node) {
 	calls := engine.Router().Calls()
 	calls.Handle(actuator.CallName, actuator.Answer(actuatorHandler(p)))
 	calls.Handle(fingerprintsCall, respondWithFingerprints(p))
-	calls.Handle(streamSpansCall, respondWithStreamSpans(p.node))
+	calls.Handle(exporters.SpansCall, Exporters.RespondWithSpans(p.Loaded))
 }
 
 // awaitRaise holds the start back while the cluster's data format is too old for this version. The management port and gossip are up,
@@ -142,7 +145,7 @@ func watchPartitions(n *node) (enginenode.Watch, error) {
 func reportEngine(n *node, engine *enginenode.Node) {
 	n.onReady("engine", engine.Ready)
 	n.onceStarted("replicas", engine.CaughtUp)
-	n.onWarnings(func() []string { return engineWarnings(engine) })
+	n.onWarnings(func() []string { return examine.EngineWarnings(engine) })
 	n.telemetry.WatchEngine(engine)
 }
 
@@ -187,41 +190,4 @@ func backupConfig(b config.Backup) (c enginenode.BackupConfig, err error) {
 		return c, failure.New("start", "backup.recipients: "+err.Error(), "")
 	}
 	return c, nil
-}
-
-// archiveExporters returns the exporter that archives the log, or none if that is off.
-func archiveExporters(n *node, keys *auditKeys, store backup.Store) []enginenode.Exporter {
-	if !n.Backup.ArchivesLog() {
-		return nil
-	}
-	writer := func() export.Exporter {
-		return logarchive.NewWriter(store, int32(n.Engine.NodeID), keys.await, time.Now)
-	}
-	return []enginenode.Exporter{{
-		ID: logarchive.ID, New: writer, BusyFlushInterval: logarchive.FlushInterval, BusyRecords: 1, IsWitness: true,
-	}}
-}
-
-// engineWarnings lists problems of the disk and of the exporters.
-func engineWarnings(engine *enginenode.Node) (list []string) {
-	space := engine.Space()
-	if text := space.Warning(); text != "" {
-		list = append(list, text)
-	}
-	for _, id := range space.GivenUp {
-		list = append(list, fmt.Sprintf("exporter %s was dropped to keep payments running: the log retained for it had nearly filled a disk. It receives nothing "+
-			"until it is enabled again (repair its target, then run payhub exporter enable %s; "+
-			"docs/guides/integrate/audit.md describes the gap)", id, id))
-	}
-	for i, h := range engine.Hosted() {
-		if err := h.Replica.Full(); err != nil && i == 0 { // it is one disk
-			list = append(list, "new work is rejected: "+err.Error())
-		}
-		for _, e := range h.Exporters() {
-			if e.Failure != "" {
-				list = append(list, fmt.Sprintf("exporter %s is failing on partition %d: %s (it retries automatically)", e.ID, h.ID, e.Failure))
-			}
-		}
-	}
-	return list
 }

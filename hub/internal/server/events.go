@@ -13,13 +13,14 @@ import (
 	"github.com/payhub/payhub/internal/callback"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/platform/failure"
+	"github.com/payhub/payhub/internal/platform/signingkey"
 )
 
 // startEvents serves the event feed and the webhooks. store may be nil.
 func startEvents(
 	h *Host, routes *rest.Server, payments feed.Payments, store *ops.Store, network callback.Network,
 ) (*webhook.Service, error) {
-	key, err := SigningKey(hubKeyFile(h.Loaded))
+	key, err := signingkey.Open(hubKeyFile(h.Loaded))
 	if err != nil {
 		return nil, failure.New("start", "hub.key: "+err.Error(), "")
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/payhub/payhub/hub/internal/operators/doctor"
 	"github.com/payhub/payhub/hub/internal/server/telemetry"
+	"github.com/payhub/payhub/internal/auth/guard"
 )
 
 // expiries are the keys and certificates that a node learns of while it runs. The zero value has none.
@@ -68,7 +69,7 @@ func watchPeerCertificate(n *node, peer string) func(*tls.ConnectionState) {
 // watchAPIKeys exports when each client loses its access. During a rotation a name has several keys, and the last one counts.
 func watchAPIKeys(n *node) {
 	n.telemetry.WatchAPIKeys(func() map[string]time.Time {
-		keys, _ := readAPIKeys(n.Gateway.Security.APIKeys) // the guard and the doctor report a file that cannot be read
+		keys, _ := guard.ReadValidKeys(n.Gateway.Security.APIKeys) // the guard and the doctor report a file that cannot be read
 		last := map[string]time.Time{}
 		for _, k := range keys {
 			if k.Expires.After(last[k.Name]) {

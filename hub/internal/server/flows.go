@@ -17,6 +17,7 @@ import (
 	"github.com/payhub/payhub/engine/bpmn"
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/hub/internal/authoring/scenario"
+	"github.com/payhub/payhub/hub/internal/durability/restore"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/platform/failure"
 	"github.com/payhub/payhub/internal/platform/retry"
@@ -152,7 +153,8 @@ func (d flowDeployer) start(ctx context.Context) error {
 
 // deploy deploys models together.
 func (d flowDeployer) deploy(ctx context.Context, models []sdk.Resource) error {
-	if err := d.awaitOwnStores(ctx); err != nil {
+	stores := restore.Stores{Engine: d.client, States: d.cluster.exporterStates, HasArchive: d.Backup.ArchivesLog(), Operations: d.store}
+	if err := stores.AwaitOwn(ctx); err != nil {
 		return err
 	}
 	models, err := d.keepUsersVersions(ctx, models)

@@ -10,10 +10,11 @@ import (
 	"github.com/payhub/payhub/engine/gateway"
 	"github.com/payhub/payhub/engine/gateway/rest"
 	enginenode "github.com/payhub/payhub/engine/node"
+	"github.com/payhub/payhub/hub/internal/dev/processtest"
+	"github.com/payhub/payhub/hub/internal/durability/restore"
 	"github.com/payhub/payhub/hub/internal/operators/enginebatch"
 	"github.com/payhub/payhub/hub/internal/operators/enginequery"
 	"github.com/payhub/payhub/hub/internal/records/deployed"
-	"github.com/payhub/payhub/hub/internal/records/restored"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/platform/failure"
 	"github.com/payhub/payhub/internal/platform/network"
@@ -54,14 +55,14 @@ type ownGateway struct {
 }
 
 // startGateway serves gRPC and the engine's REST API. store and clock may be nil.
-func startGateway(p process, router gateway.Router, store *ops.Store, clock *devClock) (*ownGateway, error) {
+func startGateway(p process, router gateway.Router, store *ops.Store, clock *processtest.Clock) (*ownGateway, error) {
 	n, l := p.node, p.listeners
 	// Metrics come before access control, so that rejected calls are counted.
 	options := slices.Concat([]grpc.ServerOption{grpc.NumStreamWorkers(streamWorkers)}, n.telemetry.GRPCOptions(), l.access.GRPCOptions())
-	workers, stores := &workerBarrier{node: n}, newStoreComparison(p)
+	workers, stores := &restore.WorkerBarrier{}, restore.NewComparison(n.Loaded, p.cluster.exporterStates, n.log)
 	server, err := gateway.New(gateway.Config{
 		Router: router, Version: gatewayVersion, Options: options, CheckDeployment: checkDeployment(n, deployed.New(store)),
-		CheckWorker: workers.check, BeforeRestoreLookup: stores.await, DivertStart: n.generations.divertStart,
+		CheckWorker: workers.Check, BeforeRestoreLookup: stores.Await, DivertStart: n.generations.divertStart,
 	})
 	if err != nil {
 		return nil, failure.AtStart(err)
@@ -80,8 +81,12 @@ func startGateway(p process, router gateway.Router, store *ops.Store, clock *dev
 		return nil, failure.AtStart(err)
 	}
 	n.onStop("client of the gateway", func(context.Context) error { return client.Close() })
-	workers.client, workers.barrier = client, restored.NewBarrier(client)
-	stores.start(client)
+	workers.Connect(n.Loaded, client)
+	if restore.MayHaveWitness(n.Loaded) {
+		n.onWarnings(stores.Warnings)
+		partitions := func() int { return len(p.cluster.member().Router().PartitionIDs()) }
+		n.background(func(ctx context.Context) { stores.Run(ctx, client, partitions, n.telemetry.Jobs) })
+	}
 	listener := l.bound[listenGRPC]
 	go func() {
 		if err := server.Serve(listener); err != nil && !errors.Is(err, grpc.ErrServerStopped) {
@@ -94,7 +99,7 @@ func startGateway(p process, router gateway.Router, store *ops.Store, clock *dev
 	g := &ownGateway{Server: server}
 	c := rest.Config{Ending: l.draining, StartBatch: g.batches.Start, ControlBatch: g.batches.Control}
 	if clock != nil {
-		n.devActuator.attach(&c, clockControl{clock, server, n.Engine.Partitions})
+		n.devActuator.Attach(&c, clock, server, n.Engine.Partitions)
 	}
 	if store != nil {
 		c.Queries = enginequery.New(store)

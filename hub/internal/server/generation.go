@@ -146,7 +146,7 @@ func (s *generations) dormantView(ctx context.Context, applied config.Document) 
 		return p, nil
 	}
 	if p.workers.client != nil { // a gateway alone calls no place, so it need not have the secrets
-		resolved, err := withSecrets(ctx, secret.Func(s.readSecret), []any(applied))
+		resolved, err := config.WithSecrets(ctx, secret.Func(s.readSecret), []any(applied))
 		if err != nil {
 			return p, err
 		}
@@ -163,7 +163,7 @@ func (s *generations) dormantView(ctx context.Context, applied config.Document) 
 
 // readSecret remembers the value, so that it can be removed from errors.
 func (s *generations) readSecret(ctx context.Context, name string) (string, error) {
-	value, err := secrets(s.root.Loaded).Secret(ctx, name)
+	value, err := s.root.Connectors.SecretSource().Secret(ctx, name)
 	quoted := strconv.Quote(value)
 	s.secrets.Add(value)
 	s.secrets.Add(quoted[1 : len(quoted)-1]) // as %q writes it

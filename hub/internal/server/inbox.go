@@ -14,12 +14,13 @@ import (
 	"github.com/payhub/payhub/internal/auth/guard"
 	"github.com/payhub/payhub/internal/platform/failure"
 	"github.com/payhub/payhub/internal/platform/periodic"
+	"github.com/payhub/payhub/internal/platform/signingkey"
 )
 
 // startInbox serves the jobs and endpoints of inbound messages.
 func startInbox(h *Host) (*inbox.Inbox, error) {
 	n, client := h.node, h.Client
-	key, err := SigningKey(hubKeyFile(n.Loaded))
+	key, err := signingkey.Open(hubKeyFile(n.Loaded))
 	if err != nil {
 		return nil, failure.AtStart(err)
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/payhub/payhub/adapters/ams/ledger"
 	"github.com/payhub/payhub/hub/internal/books/reconcile"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
+	"github.com/payhub/payhub/hub/internal/execution/ledgers"
 	"github.com/payhub/payhub/hub/internal/execution/repost"
 	"github.com/payhub/payhub/hub/internal/execution/setback"
 	"github.com/payhub/payhub/internal/ops"
@@ -22,7 +23,7 @@ func ledgerWitness(h *Host, t tenant.Tenant) *setback.Witness {
 	}
 	witness, _ := keep(h.node, books, func(p process) (*setback.Witness, error) {
 		w := setback.New(setback.Options{
-			Books: books, Engine: h.Client, Owner: ledgerOwner(t), Now: time.Now, Log: p.log.With("tenant", t.ID),
+			Books: books, Engine: h.Client, Owner: ledgers.Owner(t), Now: time.Now, Log: p.log.With("tenant", t.ID),
 			// The name differs from the ledger's, so that a copy of ledger-* does not set the mark back too.
 			File: filepath.Join(p.Engine.Data, "mark-"+t.ID+".json"),
 		})

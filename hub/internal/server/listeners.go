@@ -133,7 +133,7 @@ func (l *listeners) bind(name, address string) error {
 		hint := "choose another address with --" + name + "-listen"
 		if errors.Is(err, syscall.EADDRINUSE) {
 			why := fmt.Sprintf("%s cannot listen on %s: the port is in use", key, address)
-			if owner := portOwner(address); owner != "" {
+			if owner := network.PortOwner(address); owner != "" {
 				why += " by " + owner
 			}
 			return failure.New("start", why, "stop that, or "+hint+"; port 0 picks a free one")
@@ -153,7 +153,7 @@ func (l *listeners) listen(name, address string) (net.Listener, error) {
 
 func (l *listeners) openSocket(name, address string) (net.Listener, error) {
 	if p := l.node.options.purger; p != nil {
-		return p.sockets.listen(name, address)
+		return p.Listen(name, address)
 	}
 	return network.Listen(address)
 }

@@ -5,6 +5,7 @@ import (
 	"net/http/pprof"
 
 	"github.com/payhub/payhub/engine/gateway/actuator"
+	"github.com/payhub/payhub/hub/internal/durability/exporters"
 )
 
 // managementHandler serves health, metrics and profiles of a node. auth.ManagementRules has the access rules:
@@ -29,10 +30,12 @@ func managementHandler(p process) http.Handler {
 	mux.Handle("/actuator", operations)
 	mux.Handle("/actuator/", operations)
 	if p.dev {
-		p.devActuator.handle(mux)
+		p.devActuator.Handle(mux)
 	}
-	mux.Handle("GET /actuator/exporters/{id}/files", serveExporterFiles(p.node))
-	protectRecords(p, mux, operations)
+	mux.Handle("GET /actuator/exporters/{id}/files", Exporters.ServeFiles(p.Loaded, p.log))
+	if guard := p.listeners.access.Guard; guard != nil {
+		exporters.ProtectRecords(mux, operations, guard, p.Operations.FourEyes, p.cluster.exporterStates)
+	}
 	mux.Handle("GET /metrics", p.telemetry.MetricsHandler())
 	mux.HandleFunc("/debug/pprof/", pprof.Index)
 	mux.HandleFunc("/debug/pprof/profile", pprof.Profile)

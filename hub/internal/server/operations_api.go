@@ -1,7 +1,6 @@
 package server
 
 import (
-	"context"
 	"time"
 
 	"github.com/payhub/payhub/hub/internal/clients/api"
@@ -32,7 +31,7 @@ func startOperationsAPI(h *Host, store *ops.Store, payments *paymentParts) (*bac
 		h.onActive(func() { access.Keys.AcceptIssuedKeys(apikeys.NewStore(h.Client, time.Now).ReadTrusted) })
 	}
 	if h.HasRole("engine") || h.HasRole("gateway") {
-		parts.Cluster = func(ctx context.Context) backoffice.Cluster { return clusterFacts(ctx, h.process) }
+		parts.Cluster = h.clusterFacts
 	}
 	doctor := examiner{Host: h, store: store}
 	if payments != nil {

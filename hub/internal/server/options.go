@@ -12,6 +12,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/exporter/audit"
 	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/durability/exporters"
 )
 
 // Option adds a part to the binary. The built-in parts and those of hub.Main come from the same With functions.
@@ -21,10 +22,13 @@ type Option func() (remove func())
 var (
 	accountSystemKinds = registry[func(Tenant, map[string]any) (ams.System, error)]{}
 	connectorKinds     = registry[connectorKind]{}
-	sinkKinds          = registry[func(map[string]any) (func() audit.Sink, error)]{}
+	sinkKinds          = registry[exporters.Kind]{}
 	settingsKinds      = config.Kinds{AccountSystems: map[string]reflect.Type{}, Rails: map[string]reflect.Type{}}
 	flowSources        []Flows
 )
+
+// Exporters are the kinds of exporter of this binary.
+var Exporters = exporters.Catalog{Kinds: sinkKinds, ZeebeVersion: gatewayVersion}
 
 // Register adds parts. It panics on a kind that is empty or taken, which is a bug in the custom binary. Only tests call remove.
 func Register(options ...Option) (remove func()) {
@@ -77,13 +81,7 @@ func WithScheme[C any](kind string, settings Settings[C], open func(*Host, C) (S
 
 // WithExporter adds a kind of entry in exporters. The function that sinks returns is called each time the node starts to lead a partition.
 func WithExporter[C any](kind string, sinks func(C) (func() audit.Sink, error)) Option {
-	return sinkKinds.option("exporter", kind, func(settings map[string]any) (func() audit.Sink, error) {
-		typed, err := decode[C](settings)
-		if err != nil {
-			return nil, err
-		}
-		return sinks(typed)
-	})
+	return sinkKinds.option("exporter", kind, exporters.KindOf(sinks))
 }
 
 // WithFlows adds models that hubs deploy at start. They replace the processes of earlier options.

@@ -24,6 +24,7 @@ import (
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/platform/failure"
 	"github.com/payhub/payhub/internal/platform/signature"
+	"github.com/payhub/payhub/internal/platform/signingkey"
 )
 
 // startPaymentAPI serves the payment API, and the jobs of batches and client callbacks. gateway and store may be nil.
@@ -143,7 +144,7 @@ func readVerifiers(tenants *tenant.Directory) (map[string]*signature.Verifier, e
 // callbackPolicies returns each tenant's rules for client callbacks. They are signed with the tenant's key, or else with the hub's, whose
 // public key `payhub inbox key` prints.
 func callbackPolicies(tenants *tenant.Directory, hubKey string) (map[string]callback.Policy, error) {
-	if _, err := SigningKey(hubKey); err != nil { // creates it at the first start
+	if _, err := signingkey.Open(hubKey); err != nil { // creates it at the first start
 		return nil, err
 	}
 	policies := map[string]callback.Policy{}

@@ -10,7 +10,7 @@ import (
 func shareTokens(n *node, engine *enginenode.Node) {
 	calls, tokens := engine.Router().Calls(), &n.generations.tokens
 	tokens.Join(sharedtoken.Cluster{
-		Self: calls.Self(), Members: func() []string { return memberIDs(engine) }, Call: calls.Call, Holds: n.HasRole("connectors"),
+		Self: calls.Self(), Members: engine.MemberIDs, Call: calls.Call, Holds: n.HasRole("connectors"),
 	})
 	calls.Handle(sharedtoken.CallName, tokens.Respond)
 }

@@ -89,25 +89,21 @@ func configureRail(n *node, c *places.Configured, r tenant.Rail, settings map[st
 }
 
 func openRail(e RailEntry, kind string, settings map[string]any) (rail.Rail, error) {
-	switch demo := demoOf(e.node); {
-	case e.node.isMocked():
+	if e.node.isMocked() {
 		return e.node.options.mocks.Rail, nil
-	case demo != nil && kind == simulatedKind:
-		return &devrail.RailWithFloat{Float: devrail.Float(demo.Float(e.ID))}, nil
-	case demo != nil && kind == simulatedKind+"-bank":
-		return devrail.BankWithFloat{Float: devrail.Float(demo.Float(e.ID))}, nil
 	}
-	if e.node.dev && kind == simulatedKind { // it reports payouts as done and pays nobody, so only dev has it
-		return &devrail.Rail{}, nil
+	var float *money.Amount
+	if demo := demoOf(e.node); demo != nil {
+		float = new(demo.Float(e.ID))
 	}
-	if e.node.dev && kind == simulatedKind+"-bank" {
-		return devrail.Bank{}, nil
+	if simulated := devrail.Open(kind, float); simulated != nil && e.node.dev {
+		return simulated, nil
 	}
 	open, known := railKinds[kind]
 	if !known {
 		return nil, fmt.Errorf("the kind %q is unknown (this binary has %q)", kind, railKinds.names())
 	}
-	settings, err := resolveSecrets(context.Background(), e.node.Loaded, settings)
+	settings, err := e.node.ResolveSecrets(context.Background(), settings)
 	if err != nil {
 		return nil, err
 	}

@@ -9,11 +9,12 @@ import (
 	"github.com/payhub/payhub/hub/internal/orders/inbox"
 	"github.com/payhub/payhub/internal/payment/journal"
 	"github.com/payhub/payhub/internal/platform/failure"
+	"github.com/payhub/payhub/internal/platform/signingkey"
 )
 
 // callbackAddresses returns the signer of the addresses that rails call back, without the keys of the peer hubs.
 func callbackAddresses(h *Host) (places.Addresses, error) {
-	key, err := SigningKey(hubKeyFile(h.Loaded))
+	key, err := signingkey.Open(hubKeyFile(h.Loaded))
 	return places.Addresses{Key: key, Tenants: tenant.IDs(h.Hub.Tenants)}, failure.AtStart(err)
 }
 

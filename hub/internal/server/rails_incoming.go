@@ -11,6 +11,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk/secret"
 	"github.com/payhub/payhub/hub/internal/clients/api"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
+	"github.com/payhub/payhub/hub/internal/dev/devrail"
 	"github.com/payhub/payhub/hub/internal/execution/places"
 	"github.com/payhub/payhub/hub/internal/execution/receipts"
 	"github.com/payhub/payhub/hub/internal/orders/safeguards"
@@ -76,11 +77,11 @@ const minIncomingKey = 32
 // incomingKeys resolves the keys of a rail. A key is all that the address of a rail's own handler has, so taken holds each one once.
 func incomingKeys(n *node, r tenant.Rail, listens bool, taken map[string]bool) (keys []string, err error) {
 	for _, written := range r.IncomingKeys {
-		key, err := secret.Resolve(context.Background(), secrets(n.Loaded), written, nil)
+		key, err := secret.Resolve(context.Background(), n.Connectors.SecretSource(), written, nil)
 		switch {
 		case err != nil:
 			return nil, fmt.Errorf("incomingKeys: %w", err)
-		case len(key) < minIncomingKey && !(n.dev && r.Kind == simulatedKind):
+		case len(key) < minIncomingKey && !(n.dev && r.Kind == devrail.Kind):
 			return nil, fmt.Errorf("incomingKeys: a key needs at least %d characters (openssl rand -hex 32 makes one)", minIncomingKey)
 		case listens && taken[key]:
 			return nil, fmt.Errorf("incomingKeys: a rail of the kind %s needs keys of its own", r.Kind)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/payhub/payhub/hub/internal/dev/processtest"
 	"github.com/payhub/payhub/hub/internal/records/refund"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/platform/failure"
@@ -59,9 +60,9 @@ func followAtGateway(ctx context.Context, p process, store *ops.Store) error {
 
 // startCluster starts the roles engine and gateway. It returns nil for a gateway or an operations store that the node does not have.
 func startCluster(ctx context.Context, p process) (g *ownGateway, store *ops.Store, err error) {
-	var clock *devClock
+	var clock *processtest.Clock
 	if p.dev {
-		clock = &devClock{}
+		clock = &processtest.Clock{}
 	}
 	switch {
 	case p.HasRole("engine"):

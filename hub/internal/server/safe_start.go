@@ -5,9 +5,9 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
+	"github.com/payhub/payhub/hub/internal/durability/exporters"
 )
 
 // checkSafeStart returns the lines that a node outside payhub dev must add, because no default can stand in for them.
@@ -25,19 +25,11 @@ func checkSafeStart(ctx context.Context, c *config.Loaded) error {
 			"add roles such as [{role: operator, certificates: [ada]}]"))
 	}
 	if hasTenants && c.HasRole("engine") && !c.Audit.Waived {
-		exporters, err := readExporters(ctx, c) // The start reports an invalid one.
-		if err == nil && !slices.ContainsFunc(exporters, configuredExporter.audits) {
+		configured, err := Exporters.Read(ctx, c) // The start reports an invalid one.
+		if err == nil && !slices.ContainsFunc(configured, exporters.Configured.Audits) {
 			missing = append(missing, errors.New("no exporter writes the audit stream: add exporters: [{kind: file, dir: FOLDER, payments: true}]. "+
 				"If the site needs no record of who did what, add audit: {waived: true}"))
 		}
 	}
 	return errors.Join(missing...)
-}
-
-// audits reports whether an exporter writes the access records, which are messages.
-func (one configuredExporter) audits() bool {
-	published := record.Record{
-		Type: record.Event, ValueType: record.MessageValue, Intent: record.MessagePublished, Value: record.NewValue(record.MessageValue),
-	}
-	return one.accept != nil && one.accept(&published)
 }

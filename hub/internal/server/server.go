@@ -12,6 +12,8 @@ import (
 	"github.com/payhub/payhub/hub/internal/authoring/scenario"
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
+	"github.com/payhub/payhub/hub/internal/dev/processtest"
+	"github.com/payhub/payhub/hub/internal/durability/restore"
 	"github.com/payhub/payhub/hub/internal/server/telemetry"
 	"github.com/payhub/payhub/internal/platform/failure"
 	"github.com/payhub/payhub/internal/sim/simhub"
@@ -30,7 +32,7 @@ type Options struct {
 	// Dev is nil outside `payhub dev`.
 	Dev *Dev
 
-	purger *purger // nil outside `payhub dev --temporary`
+	purger *processtest.Purger // nil outside `payhub dev --temporary`
 	// mocks is nil outside a scenario's case.
 	mocks *scenario.Mocks
 }
@@ -61,7 +63,7 @@ type node struct {
 	log       *slog.Logger
 	telemetry *telemetry.Telemetry
 	// devActuator is nil outside `payhub dev`.
-	devActuator *devActuator
+	devActuator *processtest.Actuator
 	expiries    expiries
 	// tenants is set once a hub watches their bindings, and rebound once it has reloaded them from that configuration.
 	tenants atomic.Pointer[tenant.Directory]
@@ -83,7 +85,7 @@ func newProcess(o Options) process {
 	t := telemetry.New(&o.Config.Config, o.Log, o.Version)
 	n := &node{Loaded: o.Config, lifecycle: newLifecycle(), options: o, dev: o.Dev != nil, log: t.Log, telemetry: t}
 	if n.dev {
-		n.devActuator = &devActuator{node: n}
+		n.devActuator = &processtest.Actuator{Settings: n.Loaded, Log: n.log, Purger: o.purger, HasStarted: n.started.Load}
 	}
 	p := process{node: n, listeners: newListeners(n), cluster: &membership{}, workers: &workers{node: n}}
 	n.generations, n.file = &generations{root: p, durable: p, kept: map[any]any{}}, &fileWatch{}
@@ -92,7 +94,7 @@ func newProcess(o Options) process {
 
 // Run runs a node until ctx ends or a fatal error occurs.
 func Run(ctx context.Context, o Options) error {
-	if err := checkDrill(o.Config); err != nil {
+	if err := restore.CheckDrill(o.Config); err != nil {
 		return err
 	}
 	if err := checkRoles(o.Config); err != nil {
@@ -106,11 +108,18 @@ func Run(ctx context.Context, o Options) error {
 	if err := checkLedgerFiles(o.Config); err != nil {
 		return err
 	}
-	if err := checkRestoredLedgers(ctx, o.Config, o.Dev != nil); err != nil {
+	if err := restore.CheckFirstStart(ctx, o.Config, o.Dev != nil); err != nil {
 		return err
 	}
 	if o.Dev != nil && o.Dev.TemporaryDir != "" {
-		return runPurgeable(ctx, o)
+		return processtest.RunPurgeable(ctx, o.Dev.TemporaryDir, func(ctx context.Context, p *processtest.Purger) (err error) {
+			if o.purger = p; p.HasPurged() { // A node writes the addresses of its simulators into its configuration.
+				if o.Config, err = o.Reload(); err != nil {
+					return err
+				}
+			}
+			return run(ctx, o, startRoles)
+		})
 	}
 	return run(ctx, o, startRoles)
 }

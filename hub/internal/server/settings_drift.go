@@ -10,6 +10,7 @@ import (
 
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/operators/doctor"
+	"github.com/payhub/payhub/hub/internal/operators/doctor/examine"
 )
 
 const (
@@ -20,14 +21,14 @@ const (
 // fingerprints are what the members of a cluster compare.
 type fingerprints struct {
 	// Settings has a checksum for each setting that must be the same on all nodes that use it.
-	Settings map[string]uint32 `json:"settings"`
-	Findings []doctor.Finding  `json:"findings"`
-	Keys     sharedKeys        `json:"keys,omitempty"`
+	Settings map[string]uint32  `json:"settings"`
+	Findings []doctor.Finding   `json:"findings"`
+	Keys     examine.SharedKeys `json:"keys,omitempty"`
 }
 
 func fingerprintsOf(p process) fingerprints {
 	own := fingerprints{Settings: map[string]uint32{}, Findings: slices.Concat(settingsFindings(p.node), p.overdueJobs())}
-	own.Keys = sharedKeysOf(p)
+	own.Keys = examine.SharedKeysOf(p.cluster.auditKey.Key(), p.Mask)
 	own.Findings = append(own.Findings, setupFindings(p)...)
 	if g := p.generations.current.Load(); g != nil && len(g.Hub.Tenants) > 0 {
 		own.Settings["hub.tenants"] = g.document().Fingerprint(settingsKinds)
@@ -41,7 +42,7 @@ func fingerprintsOf(p process) fingerprints {
 
 // setupFindings are those about a node's own keys and addresses.
 func setupFindings(p process) []doctor.Finding {
-	return slices.Concat(replacedAuditKey(p), p.listeners.gossipPlan.findings())
+	return slices.Concat(examine.ReplacedAuditKey(p.cluster.auditKey.Key(), p.Audit.Key), p.listeners.gossipPlan.findings())
 }
 
 func respondWithFingerprints(p process) func(context.Context, string, []byte) ([]byte, error) {
@@ -57,7 +58,7 @@ func driftFindings(ctx context.Context, p process) []doctor.Finding {
 	}
 	ctx, cancel := context.WithTimeout(ctx, fingerprintsTimeout)
 	defer cancel()
-	calls, own, members := engine.Router().Calls(), fingerprintsOf(p), memberIDs(engine)
+	calls, own, members := engine.Router().Calls(), fingerprintsOf(p), engine.MemberIDs()
 	findings := make([][]doctor.Finding, len(members))
 	var calling sync.WaitGroup
 	for i, id := range members {
@@ -82,7 +83,7 @@ func (f fingerprints) compare(node string, other fingerprints) (findings []docto
 				"Node %s and this node differ in %s, so equal requests can have different results.", node, key))
 		}
 	}
-	findings = append(findings, f.Keys.compare(node, other.Keys)...)
+	findings = append(findings, f.Keys.Compare(node, other.Keys)...)
 	for _, finding := range other.Findings {
 		finding.Problem = "Node " + node + ": " + finding.Problem
 		findings = append(findings, finding)

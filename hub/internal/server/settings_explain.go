@@ -15,7 +15,7 @@ import (
 // a field that errors quote, the error is dropped, and the document is checked again without that secret.
 func (f *follower) explain(ctx context.Context, d config.Document, allowMove bool, cause error) string {
 	from := secret.Func(f.readSecret)
-	if _, err := withSecrets(ctx, from, []any(d)); err != nil {
+	if _, err := config.WithSecrets(ctx, from, []any(d)); err != nil {
 		return f.redact(err) // it names only the reference
 	}
 	plain, replaced := d.WithoutQuotableSecrets(settingsKinds, func(text string) string {

@@ -78,7 +78,7 @@ const ownGatewayPolls = time.Minute
 func (w *workers) run(name string, handlers []sdk.Handler) {
 	n := w.node
 	options := []sdk.WorkerOption{
-		sdk.Name(name), sdk.Logger(n.log), sdk.Observe(w.metrics), sdk.Secrets(secrets(n.Loaded)), sdk.Trace(n.telemetry.Record),
+		sdk.Name(name), sdk.Logger(n.log), sdk.Observe(w.metrics), sdk.Secrets(n.Connectors.SecretSource()), sdk.Trace(n.telemetry.Record),
 	}
 	if n.Hub.Gateway == "" {
 		options = append(options, sdk.PollInterval(ownGatewayPolls))

@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"os"
 	"regexp"
 	"slices"
 	"strings"
@@ -128,4 +129,17 @@ func (index keyIndex) subject(secret string, now time.Time, tenants []string) (*
 		s.Owner = k.Owner
 		return s, nil
 	}
+}
+
+// ReadValidKeys returns the keys of a file that are not revoked. The file's name may be empty.
+func ReadValidKeys(file string) ([]Key, error) {
+	if file == "" {
+		return nil, nil
+	}
+	content, err := os.ReadFile(file)
+	if err != nil {
+		return nil, err
+	}
+	keys, err := ParseKeys(content)
+	return slices.DeleteFunc(keys, func(k Key) bool { return k.Revoked }), err
 }

@@ -10,9 +10,9 @@ import (
 	"strings"
 )
 
-// portOwner names the process that listens on an address's port, as "process 12 (java)". It returns "" outside Linux and for processes of
+// PortOwner names the process that listens on an address's port, as "process 12 (java)". It returns "" outside Linux and for processes of
 // other users.
-func portOwner(address string) string {
+func PortOwner(address string) string {
 	_, port, err := net.SplitHostPort(address)
 	if err != nil {
 		return ""

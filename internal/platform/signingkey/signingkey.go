@@ -1,3 +1,4 @@
+// Package signingkey keeps an Ed25519 key in a PEM file.
 package signingkey
 
 import (
@@ -12,17 +13,17 @@ import (
 	"path/filepath"
 )
 
-// SigningKey reads an Ed25519 key from a PEM file (PKCS #8), and generates the file if it is missing.
-func SigningKey(file string) (ed25519.PrivateKey, error) {
-	key, err := ReadSigningKey(file)
+// Open reads an Ed25519 key from a PEM file (PKCS #8), and generates the file if it is missing.
+func Open(file string) (ed25519.PrivateKey, error) {
+	key, err := Read(file)
 	if errors.Is(err, fs.ErrNotExist) {
-		return newSigningKey(file)
+		return generate(file)
 	}
 	return key, err
 }
 
-// ReadSigningKey reads an Ed25519 key from a PEM file, and never creates one.
-func ReadSigningKey(file string) (ed25519.PrivateKey, error) {
+// Read reads an Ed25519 key from a PEM file, and never creates one.
+func Read(file string) (ed25519.PrivateKey, error) {
 	text, err := os.ReadFile(file)
 	if err != nil {
 		return nil, err
@@ -42,7 +43,7 @@ func ReadSigningKey(file string) (ed25519.PrivateKey, error) {
 	return private, nil
 }
 
-func newSigningKey(file string) (ed25519.PrivateKey, error) {
+func generate(file string) (ed25519.PrivateKey, error) {
 	_, key, err := ed25519.GenerateKey(rand.Reader)
 	if err != nil {
 		return nil, err

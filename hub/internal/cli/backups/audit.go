@@ -13,17 +13,17 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/spf13/cobra"
-
 	"github.com/payhub/payhub/exporter/audit/verify"
 	"github.com/payhub/payhub/exporter/elasticsearch"
 	"github.com/payhub/payhub/exporter/file"
 	"github.com/payhub/payhub/exporter/kafka"
 	"github.com/payhub/payhub/hub/internal/cli/kit"
 	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/durability/auditkey"
 	"github.com/payhub/payhub/hub/internal/durability/eventtopics"
+	"github.com/payhub/payhub/hub/internal/durability/exporters"
 	"github.com/payhub/payhub/hub/internal/orders/inbox"
-	"github.com/payhub/payhub/hub/internal/server"
+	"github.com/spf13/cobra"
 )
 
 // AuditCommand builds `payhub audit`.
@@ -196,14 +196,14 @@ func (s *auditSource) configured(c *cobra.Command) (auditReader, error) {
 }
 
 // configuredEntry finds an exporter of the audit stream in the configuration.
-func (s *auditSource) configuredEntry(c *cobra.Command) (loaded *config.Loaded, entry server.ExporterEntry, err error) {
+func (s *auditSource) configuredEntry(c *cobra.Command) (loaded *config.Loaded, entry exporters.Entry, err error) {
 	loaded, err = s.a.LoadConfig(c, s.config, nil)
 	if err != nil {
 		return nil, entry, err
 	}
-	found := map[string]server.ExporterEntry{}
+	found := map[string]exporters.Entry{}
 	for _, settings := range loaded.Exporters {
-		entry, err := server.ReadExporterEntry(c.Context(), loaded, settings)
+		entry, err := exporters.ReadEntry(c.Context(), loaded, settings)
 		if err != nil {
 			return nil, entry, kit.Usage(s.what, "exporters: "+err.Error(), "see docs/guides/integrate/audit.md")
 		}
@@ -238,7 +238,7 @@ func (s *auditSource) publicKeys(c *cobra.Command) (keys []ed25519.PublicKey, er
 		return nil, err
 	}
 	loaded.Engine.Data = cmp.Or(s.data, loaded.Engine.Data)
-	if keys, err = auditPublicKeys(loaded.Engine.Data, server.AuditKeyFile(&loaded.Config)); errors.Is(err, fs.ErrNotExist) {
+	if keys, err = auditPublicKeys(loaded.Engine.Data, auditkey.File(&loaded.Config)); errors.Is(err, fs.ErrNotExist) {
 		return nil, kit.Usage(s.what, "the public key is missing: "+err.Error(),
 			"name the node's data folder with --data, or pass what payhub audit key prints to --public-key")
 	} else if err != nil {

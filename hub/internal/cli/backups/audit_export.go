@@ -15,8 +15,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/spf13/cobra"
-
 	"github.com/payhub/payhub/engine/gateway/actuator"
 	"github.com/payhub/payhub/exporter/audit"
 	"github.com/payhub/payhub/exporter/audit/verify"
@@ -24,9 +22,13 @@ import (
 	"github.com/payhub/payhub/exporter/kafka"
 	"github.com/payhub/payhub/hub/internal/cli/kit"
 	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/durability/auditkey"
+	"github.com/payhub/payhub/hub/internal/durability/exporters"
 	"github.com/payhub/payhub/hub/internal/durability/logarchive"
 	"github.com/payhub/payhub/hub/internal/durability/reexport"
 	"github.com/payhub/payhub/hub/internal/server"
+	"github.com/payhub/payhub/internal/platform/signingkey"
+	"github.com/spf13/cobra"
 )
 
 // exportSuffix gives an export a chain of its own, which cannot be passed off as the exporter's.
@@ -42,7 +44,7 @@ type auditExport struct {
 	dir, headsFile, work string
 
 	loaded *config.Loaded
-	entry  server.ExporterEntry
+	entry  exporters.Entry
 	key    ed25519.PrivateKey
 }
 
@@ -139,7 +141,7 @@ func (x *auditExport) readConfiguration(c *cobra.Command) (err error) {
 		return err
 	}
 	x.from, x.loaded.Engine.Data = cmp.Or(x.from, x.loaded.Backup.Store), cmp.Or(x.data, x.loaded.Engine.Data)
-	if x.key, err = server.ReadSigningKey(server.AuditKeyFile(&x.loaded.Config)); err != nil {
+	if x.key, err = signingkey.Read(auditkey.File(&x.loaded.Config)); err != nil {
 		return kit.Usage(x.what, "the audit key cannot be read: "+err.Error(), "run it on a node, or name a copy of the key in audit.key")
 	}
 	return nil
@@ -170,7 +172,7 @@ func (x *auditExport) target(ctx context.Context) (func() audit.Sink, error) {
 }
 
 // exportTopicSettings returns the settings of a Kafka exporter, with the topics of an export in place of its own.
-func exportTopicSettings(entry server.ExporterEntry, topic string) (s kafka.Settings, err error) {
+func exportTopicSettings(entry exporters.Entry, topic string) (s kafka.Settings, err error) {
 	if entry.Kind != "kafka" {
 		return s, fmt.Errorf("--topic needs an exporter of the kind kafka, and %s is of the kind %s", entry.ID, entry.Kind)
 	}
@@ -234,7 +236,7 @@ func (x *auditExport) export(
 ) (result []exportedPartition, err error) {
 	var heads []actuator.Acknowledged
 	for _, span := range spans {
-		exporter, err := server.NewAuditExporter(x.loaded, x.entry, sinks(), x.key)
+		exporter, err := server.Exporters.NewAudit(x.loaded, x.entry, sinks(), x.key)
 		if err != nil {
 			return nil, err
 		}

@@ -7,17 +7,16 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/spf13/cobra"
-
 	"github.com/payhub/payhub/hub/internal/cli/kit"
 	"github.com/payhub/payhub/hub/internal/durability/auditkey"
 	"github.com/payhub/payhub/hub/internal/orders/inbox"
-	"github.com/payhub/payhub/hub/internal/server"
+	"github.com/payhub/payhub/internal/platform/signingkey"
+	"github.com/spf13/cobra"
 )
 
 // auditPublicKeys returns the public half of a node's key, and of all earlier ones.
 func auditPublicKeys(data, file string) ([]ed25519.PublicKey, error) {
-	key, err := server.ReadSigningKey(file)
+	key, err := signingkey.Read(file)
 	if err != nil {
 		return nil, err
 	}
@@ -37,7 +36,7 @@ func auditKeyCommand(a *kit.App) *cobra.Command {
 				if err != nil {
 					return err
 				}
-				data, at = loaded.Engine.Data, server.AuditKeyFile(&loaded.Config)
+				data, at = loaded.Engine.Data, auditkey.File(&loaded.Config)
 			}
 			keys, err := auditPublicKeys(data, at)
 			if err != nil {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/payhub/payhub/engine/backup"
 	"github.com/payhub/payhub/hub/internal/cli/kit"
-	"github.com/payhub/payhub/hub/internal/server"
+	"github.com/payhub/payhub/hub/internal/durability/restore"
 )
 
 // prepareDrill points all that a replay writes into the drill's folder.
@@ -16,7 +16,7 @@ func (r *backupReplay) prepareDrill() error {
 	if r.store != "" && r.store != "none" {
 		return kit.Usage(replayName, "a drill builds its own operations store", "leave --store out, or give --store none to skip that")
 	}
-	if err := server.MarkDrill(r.drill); err != nil {
+	if err := restore.MarkDrill(r.drill); err != nil {
 		return kit.Usage(replayName, "--drill: "+err.Error(), "name a new folder")
 	}
 	r.to = filepath.Join(r.drill, "replay")

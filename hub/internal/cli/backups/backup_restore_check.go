@@ -5,12 +5,11 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/spf13/cobra"
-
 	"github.com/payhub/payhub/engine/backup"
 	"github.com/payhub/payhub/engine/raftlog"
 	"github.com/payhub/payhub/hub/internal/config"
-	"github.com/payhub/payhub/hub/internal/server"
+	"github.com/payhub/payhub/hub/internal/durability/restore"
+	"github.com/spf13/cobra"
 )
 
 // checkRestore completes the target, and finds what would stop the restore or the node before the old state is set aside.
@@ -53,7 +52,7 @@ func checkStart(ctx context.Context, settings *config.Loaded, note backup.Note, 
 		Data: r.target.Data, Zone: e.Zone, Node: e.NodeID, Size: e.ClusterSize, Factor: e.ReplicationFactor, Partitions: e.Partitions,
 	})
 	if r.oldData == "" {
-		err = errors.Join(err, server.CheckLedgers(ctx, settings))
+		err = errors.Join(err, restore.CheckLedgers(ctx, settings))
 	}
 	return err
 }

@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/payhub/payhub/hub/internal/server"
+	"github.com/payhub/payhub/hub/internal/durability/restore"
 )
 
 // keptFiles lists the keys and ledgers of an old data folder.
@@ -22,7 +22,7 @@ func keptFiles(oldData string) (names []string, err error) {
 			matched, _ := filepath.Match(pattern, entry.Name()) // the patterns are valid
 			return matched
 		}
-		if slices.ContainsFunc(server.KeptFiles, matches) {
+		if slices.ContainsFunc(restore.KeptFiles, matches) {
 			names = append(names, entry.Name())
 		}
 	}

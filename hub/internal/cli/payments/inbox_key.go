@@ -10,11 +10,10 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/spf13/cobra"
-
 	"github.com/payhub/payhub/hub/internal/cli/kit"
 	"github.com/payhub/payhub/hub/internal/orders/inbox"
-	"github.com/payhub/payhub/hub/internal/server"
+	"github.com/payhub/payhub/internal/platform/signingkey"
+	"github.com/spf13/cobra"
 )
 
 // inboxKey prints the public key that peers and the receivers of callbacks need.
@@ -43,7 +42,7 @@ func (k *inboxKey) run(c *cobra.Command, _ []string) error {
 	if err != nil {
 		return err
 	}
-	key, err := server.ReadSigningKey(file)
+	key, err := signingkey.Read(file)
 	if err != nil {
 		return kit.Usage("inbox key", "the hub's key cannot be read: "+err.Error(),
 			"name the hub's --config or --data; a hub creates its key at its first start")

@@ -1,27 +1,38 @@
+// Package processtest lets a test control payhub dev, as Camunda Process Test does: it moves the engine's clock, and purges all data.
 package processtest
 
 import (
 	"encoding/json"
 	"fmt"
+	"log/slog"
 	"math"
 	"net/http"
 	"strconv"
 	"sync/atomic"
 	"time"
 
+	"github.com/payhub/payhub/engine/gateway"
 	"github.com/payhub/payhub/engine/gateway/rest"
+	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/internal/platform/httpguard"
 	"google.golang.org/grpc/status"
 )
 
-// devActuator serves the management endpoints that Camunda Process Test uses. Only payhub dev has them.
-type devActuator struct {
-	node *node
+// Actuator serves the management endpoints that Camunda Process Test uses. Only payhub dev has them.
+type Actuator struct {
+	Settings *config.Loaded
+	Log      *slog.Logger
+	// Purger is nil outside payhub dev --temporary.
+	Purger *Purger
+	// HasStarted reports whether the node has been ready.
+	HasStarted func() bool
+
 	// clock is set once the gateway has started.
 	clock atomic.Pointer[clockControl]
 }
 
-func (d *devActuator) handle(mux *http.ServeMux) {
+// Handle adds the endpoints.
+func (d *Actuator) Handle(mux *http.ServeMux) {
 	mux.HandleFunc("GET /actuator/clock", d.onClock(func(*clockControl, *http.Request) error { return nil }))
 	mux.HandleFunc("DELETE /actuator/clock", d.onClock(func(c *clockControl, r *http.Request) error { return c.Reset(r.Context()) }))
 	mux.HandleFunc("POST /actuator/clock/pin", d.onClock(pinClock))
@@ -29,14 +40,15 @@ func (d *devActuator) handle(mux *http.ServeMux) {
 	mux.HandleFunc("POST /actuator/cluster/purge", d.purge)
 }
 
-// attach connects the endpoints and the REST API to the engine's clock.
-func (d *devActuator) attach(c *rest.Config, clock clockControl) {
+// Attach connects the endpoints and the REST API to the engine's clock.
+func (d *Actuator) Attach(c *rest.Config, engineClock *Clock, server *gateway.Server, partitions int) {
+	clock := clockControl{engineClock, server, partitions}
 	d.clock.Store(&clock)
 	c.Clock, c.LastChange = clock, d.lastPurge
 }
 
 // onClock applies a change to the clock, and responds with its time.
-func (d *devActuator) onClock(change func(*clockControl, *http.Request) error) http.HandlerFunc {
+func (d *Actuator) onClock(change func(*clockControl, *http.Request) error) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		c := d.clock.Load()
 		if c == nil {
@@ -48,8 +60,8 @@ func (d *devActuator) onClock(change func(*clockControl, *http.Request) error) h
 			httpguard.Reject(w, http.StatusBadRequest, status.Convert(err).Message())
 			return
 		}
-		now := c.clock.now().UTC().Truncate(time.Millisecond)
-		writeDevResponse(w, http.StatusOK, map[string]any{"epochMilli": now.UnixMilli(), "instant": now})
+		now := c.clock.Now().UTC().Truncate(time.Millisecond)
+		respond(w, http.StatusOK, map[string]any{"epochMilli": now.UnixMilli(), "instant": now})
 	}
 }
 
@@ -81,8 +93,8 @@ func readMillis(r *http.Request, field string) (int64, error) {
 }
 
 // purge responds with the id of the change, which GET /v2/topology reports once it is complete.
-func (d *devActuator) purge(w http.ResponseWriter, r *http.Request) {
-	if why := whyNoPurge(d.node); why != "" {
+func (d *Actuator) purge(w http.ResponseWriter, r *http.Request) {
+	if why := d.whyNoPurge(); why != "" {
 		httpguard.Reject(w, http.StatusConflict, why)
 		return
 	}
@@ -91,29 +103,29 @@ func (d *devActuator) purge(w http.ResponseWriter, r *http.Request) {
 		httpguard.Reject(w, http.StatusBadRequest, "dryRun must be true or false")
 		return
 	}
-	p := d.node.options.purger
+	p := d.Purger
 	w.Header().Set("Connection", "close") // a client that reused it would fail on its next POST, which it does not retry
-	writeDevResponse(w, http.StatusAccepted, map[string]any{"changeId": p.completed + 1})
+	respond(w, http.StatusAccepted, map[string]any{"changeId": p.completed + 1})
 	if dryRun != "true" {
-		d.node.log.Info("purging all data")
+		d.Log.Info("purging all data")
 		p.begin()
 	}
 }
 
 // lastPurge is the id of the last purge after which the node has become ready. It is "" if the node cannot be purged.
-func (d *devActuator) lastPurge() string {
-	p := d.node.options.purger
+func (d *Actuator) lastPurge() string {
+	p := d.Purger
 	if p == nil {
 		return ""
 	}
 	last := p.completed
-	if !d.node.started.Load() {
+	if !d.HasStarted() {
 		last--
 	}
 	return strconv.Itoa(max(last, 0))
 }
 
-func writeDevResponse(w http.ResponseWriter, code int, body any) {
+func respond(w http.ResponseWriter, code int, body any) {
 	w.Header().Set("Content-Type", "application/json")
 	w.WriteHeader(code)
 	_ = json.NewEncoder(w).Encode(body) // it fails only if the caller is gone

@@ -15,35 +15,36 @@ import (
 // pinTolerance lets a client pin the clock to its own "now", which is slightly in the past when the request arrives.
 const pinTolerance = 5 * time.Second
 
-// devClock is the engine's clock in payhub dev. It can be pinned and moved forward, but never back, because the engine's time
+// Clock is the engine's clock in payhub dev. It can be pinned and moved forward, but never back, because the engine's time
 // cannot go back either. The zero value follows the machine's clock.
-type devClock struct {
+type Clock struct {
 	mu     sync.Mutex
 	pinned time.Time // zero while the clock runs
 	ahead  time.Duration
 }
 
-func (c *devClock) now() time.Time {
+// Now returns the engine's time.
+func (c *Clock) Now() time.Time {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.nowLocked()
 }
 
-func (c *devClock) nowLocked() time.Time {
+func (c *Clock) nowLocked() time.Time {
 	if !c.pinned.IsZero() {
 		return c.pinned
 	}
 	return time.Now().Add(c.ahead)
 }
 
-func (c *devClock) pin(at time.Time) error {
+func (c *Clock) pin(at time.Time) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.pinLocked(at)
 }
 
 // advance moves the clock forward. A running clock keeps running.
-func (c *devClock) advance(by time.Duration) error {
+func (c *Clock) advance(by time.Duration) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	running := c.pinned.IsZero()
@@ -54,7 +55,7 @@ func (c *devClock) advance(by time.Duration) error {
 	return err
 }
 
-func (c *devClock) pinLocked(at time.Time) error {
+func (c *Clock) pinLocked(at time.Time) error {
 	switch now := c.nowLocked(); {
 	case at.Before(now.Add(-pinTolerance)):
 		return status.Errorf(codes.InvalidArgument, "the engine's time is %s and cannot go back to %s", now.UTC().Format(time.RFC3339), at.UTC().Format(time.RFC3339))
@@ -67,27 +68,19 @@ func (c *devClock) pinLocked(at time.Time) error {
 	return nil
 }
 
-func (c *devClock) reset() {
+func (c *Clock) reset() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.resetLocked()
 }
 
-func (c *devClock) resetLocked() {
+func (c *Clock) resetLocked() {
 	c.pinned, c.ahead = time.Time{}, max(0, time.Until(c.nowLocked()))
-}
-
-// engineClock returns the engine's clock; nil is the machine's. dev is nil outside payhub dev.
-func engineClock(dev *devClock) func() time.Time {
-	if dev != nil && wallClock == nil {
-		return dev.now
-	}
-	return wallClock
 }
 
 // clockControl implements rest.Clock.
 type clockControl struct {
-	clock      *devClock
+	clock      *Clock
 	gateway    *gateway.Server
 	partitions int
 }

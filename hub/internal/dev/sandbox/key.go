@@ -4,12 +4,14 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
 	"time"
 
+	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/auth/guard"
 	"github.com/payhub/payhub/internal/platform/atomicfile"
@@ -24,28 +26,28 @@ const (
 	devCustomer    = "MSISDN/27710101999"
 )
 
-// prepareSandboxKey prints the sandbox's key, and creates it at the first start. It returns the path of the key file.
-func prepareSandboxKey(n *node) (keyFile string, err error) {
-	if n.Gateway.Security.Mode != "none" || len(n.Hub.Tenants) == 0 {
+// PrepareKey prints the sandbox's key, and creates it at the first start. It returns the path of the key file.
+func PrepareKey(c *config.Loaded, output io.Writer) (keyFile string, err error) {
+	if c.Gateway.Security.Mode != "none" || len(c.Hub.Tenants) == 0 {
 		return "", errors.New("it needs a tenant, and gateway.security.mode none. In another mode, set gateway.security.apiKeys")
 	}
-	keyFile, secretFile := filepath.Join(n.Engine.Data, sandboxKeyFile), filepath.Join(n.Engine.Data, sandboxSecretFile)
+	keyFile, secretFile := filepath.Join(c.Engine.Data, sandboxKeyFile), filepath.Join(c.Engine.Data, sandboxSecretFile)
 	secret, err := os.ReadFile(secretFile)
 	if errors.Is(err, fs.ErrNotExist) {
-		secret, err = createSandboxKey(n, keyFile, secretFile)
+		secret, err = createSandboxKey(c, keyFile, secretFile)
 	}
 	if err != nil {
 		return "", err
 	}
-	_, err = fmt.Fprintf(n.options.Dev.KeyOutput, "API key of the sandbox: %s\n", strings.TrimSpace(string(secret)))
+	_, err = fmt.Fprintf(output, "API key of the sandbox: %s\n", strings.TrimSpace(string(secret)))
 	return keyFile, err
 }
 
 // createSandboxKey makes a key of the first tenant. It is limited to the seeded accounts if there are any, as a shop's key would be.
-func createSandboxKey(n *node, keyFile, secretFile string) ([]byte, error) {
-	first := n.Hub.Tenants[0]
+func createSandboxKey(c *config.Loaded, keyFile, secretFile string) ([]byte, error) {
+	first := c.Hub.Tenants[0]
 	assignment := auth.Assignment{Role: auth.PaymentClient, Tenants: []string{first.ID}}
-	if hasDevRail(n, first) {
+	if hasDevRail(first) {
 		assignment.Accounts = []string{"ACCOUNT_ID/" + devShopAccount, devCustomer}
 	}
 	const years = 100
@@ -57,7 +59,7 @@ func createSandboxKey(n *node, keyFile, secretFile string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := os.MkdirAll(n.Engine.Data, 0o700); err != nil {
+	if err := os.MkdirAll(c.Engine.Data, 0o700); err != nil {
 		return nil, err
 	}
 	if err := atomicfile.Write(keyFile, keys); err != nil {

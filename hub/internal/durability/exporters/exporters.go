@@ -1,3 +1,5 @@
+// Package exporters validates the setting exporters, and makes the engine's exporters from it: those of the audit stream, of the event
+// topics and of the operations store.
 package exporters
 
 import (
@@ -7,23 +9,41 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"slices"
 	"strings"
 
-	"github.com/payhub/payhub/engine/export"
-	enginenode "github.com/payhub/payhub/engine/node"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/exporter/audit"
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/durability/eventtopics"
 	"github.com/payhub/payhub/hub/internal/durability/logarchive"
-	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/ops/opsstore"
-	"github.com/payhub/payhub/internal/payment/entry"
 	"github.com/payhub/payhub/internal/platform/failure"
 )
 
-// ExporterEntry has the keys that all entries of exporters share. The rest belong to the kind.
-type ExporterEntry struct {
+// Kind decodes the settings of an entry, and returns the maker of its sinks.
+type Kind func(settings map[string]any) (func() audit.Sink, error)
+
+// KindOf makes a kind that rejects the keys which C lacks.
+func KindOf[C any](sinks func(C) (func() audit.Sink, error)) Kind {
+	return func(settings map[string]any) (func() audit.Sink, error) {
+		var typed C
+		if err := config.Object(settings, &typed); err != nil {
+			return nil, err
+		}
+		return sinks(typed)
+	}
+}
+
+// Catalog has what a binary can export to.
+type Catalog struct {
+	Kinds map[string]Kind
+	// ZeebeVersion is what the records name as their broker's version.
+	ZeebeVersion string
+}
+
+// Entry has the keys that all entries of exporters share. The rest belong to the kind.
+type Entry struct {
 	Kind   string       `koanf:"kind"`
 	ID     string       `koanf:"id"`
 	Filter audit.Filter `koanf:"filter"`
@@ -38,7 +58,7 @@ type ExporterEntry struct {
 }
 
 // Settings are those of the entry's kind. Kafka has a topic for payment events, so it must know of them.
-func (e *ExporterEntry) Settings() map[string]any {
+func (e *Entry) Settings() map[string]any {
 	if e.Kind != "kafka" || !e.Payments {
 		return e.Rest
 	}
@@ -50,57 +70,58 @@ func (e *ExporterEntry) Settings() map[string]any {
 // pheeValueTypes are what Payment Hub EE's own exporter sends by default. Its importer drops batches with a TIMER record.
 var pheeValueTypes = []string{"DEPLOYMENT", "ERROR", "INCIDENT", "JOB", "PROCESS_INSTANCE", "VARIABLE", "VARIABLE_DOCUMENT"}
 
-// configuredExporter is a validated entry of exporters.
-type configuredExporter struct {
-	id       string
+// Configured is a validated entry of exporters.
+type Configured struct {
+	ID       string
 	accept   func(*record.Record) bool
 	masks    bool // personal data is masked
 	payments bool
 	updates  bool
 	required bool // it is never given up
 	sink     func() audit.Sink
+	version  string
 	folder   string // of the kind file
 	// eventTopics is set for the kind kafka-events, which has no accept and no sink.
 	eventTopics *eventtopics.Settings
 }
 
-// readExporters validates the entries of exporters. It starts nothing.
-func readExporters(ctx context.Context, c *config.Loaded) (list []configuredExporter, err error) {
+// Read validates the entries of exporters. It starts nothing.
+func (k Catalog) Read(ctx context.Context, c *config.Loaded) (list []Configured, err error) {
 	seen := map[string]bool{opsstore.ID: true, logarchive.ID: c.Backup.ArchivesLog()}
 	for i, settings := range c.Exporters {
-		one, err := readExporter(ctx, c, settings)
-		if err == nil && seen[one.id] {
-			err = fmt.Errorf("the id %s is in use: give each exporter an id of its own", one.id)
+		one, err := k.read(ctx, c, settings)
+		if err == nil && seen[one.ID] {
+			err = fmt.Errorf("the id %s is in use: give each exporter an id of its own", one.ID)
 		}
 		if err != nil {
 			return nil, failure.Usage("configuration", fmt.Sprintf("exporters: entry %d (%v): %s", i+1, settings["kind"], err),
 				"see docs/guides/integrate/audit.md")
 		}
-		seen[one.id] = true
+		seen[one.ID] = true
 		list = append(list, one)
 	}
 	return list, nil
 }
 
-// ReadExporterEntry decodes an entry of exporters, with its secrets resolved.
-func ReadExporterEntry(ctx context.Context, c *config.Loaded, settings map[string]any) (entry ExporterEntry, err error) {
-	if settings, err = resolveSecrets(ctx, c, settings); err == nil {
+// ReadEntry decodes an entry of exporters, with its secrets resolved.
+func ReadEntry(ctx context.Context, c *config.Loaded, settings map[string]any) (entry Entry, err error) {
+	if settings, err = c.ResolveSecrets(ctx, settings); err == nil {
 		err = config.Object(settings, &entry)
 	}
 	entry.ID = cmp.Or(entry.ID, entry.Kind)
 	return entry, err
 }
 
-func readExporter(ctx context.Context, c *config.Loaded, settings map[string]any) (one configuredExporter, err error) {
-	entry, err := ReadExporterEntry(ctx, c, settings)
+func (k Catalog) read(ctx context.Context, c *config.Loaded, settings map[string]any) (one Configured, err error) {
+	entry, err := ReadEntry(ctx, c, settings)
 	if err != nil {
 		return one, err
 	}
-	return configureExporter(c, entry)
+	return k.configure(c, entry)
 }
 
-func configureExporter(c *config.Loaded, entry ExporterEntry) (one configuredExporter, err error) {
-	one.id, one.required, one.payments = entry.ID, entry.Required, entry.Payments
+func (k Catalog) configure(c *config.Loaded, entry Entry) (one Configured, err error) {
+	one.ID, one.required, one.payments, one.version = entry.ID, entry.Required, entry.Payments, k.ZeebeVersion
 	if one.masks = c.Mask.Mode == "on"; entry.Mask != nil {
 		one.masks = *entry.Mask
 	}
@@ -108,9 +129,9 @@ func configureExporter(c *config.Loaded, entry ExporterEntry) (one configuredExp
 		one.eventTopics, err = readEventTopics(c, entry)
 		return one, err
 	}
-	kind, ok := sinkKinds[entry.Kind]
+	kind, ok := k.Kinds[entry.Kind]
 	if !ok {
-		kinds := strings.Join(append(sinkKinds.names(), eventtopics.Kind), ", ")
+		kinds := strings.Join(append(slices.Sorted(maps.Keys(k.Kinds)), eventtopics.Kind), ", ")
 		return one, fmt.Errorf("this version has no exporter of the kind %q (it has: %s)", entry.Kind, kinds)
 	}
 	if entry.Kind == "kafka" && entry.Rest["profile"] == "phee" {
@@ -139,7 +160,7 @@ func configureExporter(c *config.Loaded, entry ExporterEntry) (one configuredExp
 
 // requireMaskStated rejects an entry that masks only by default, although its consumer takes pseudonyms for the real values.
 // Neither choice is safe for every site.
-func requireMaskStated(c *config.Loaded, entry ExporterEntry, consumer string) error {
+func requireMaskStated(c *config.Loaded, entry Entry, consumer string) error {
 	if entry.Mask != nil || c.Mask.Mode != "on" {
 		return nil
 	}
@@ -147,17 +168,17 @@ func requireMaskStated(c *config.Loaded, entry ExporterEntry, consumer string) e
 		"which puts personal data in its topic, or mask: true to accept the pseudonyms", consumer, entry.ID)
 }
 
-// NewAuditExporter returns an exporter that feeds a sink with the stream of an entry. It may be given all records of the log.
-func NewAuditExporter(c *config.Loaded, entry ExporterEntry, sink audit.Sink, key ed25519.PrivateKey) (*audit.Exporter, error) {
-	one, err := configureExporter(c, entry)
+// NewAudit returns an exporter that feeds a sink with the stream of an entry. It may be given all records of the log.
+func (k Catalog) NewAudit(c *config.Loaded, entry Entry, sink audit.Sink, key ed25519.PrivateKey) (*audit.Exporter, error) {
+	one, err := k.configure(c, entry)
 	if err != nil {
 		return nil, err
 	}
 	return one.auditExporter(c.Mask, sink, key)
 }
 
-func (one configuredExporter) auditExporter(masking config.Mask, sink audit.Sink, key ed25519.PrivateKey) (*audit.Exporter, error) {
-	options := audit.Options{Key: key, Version: gatewayVersion, Payments: one.payments, Updates: one.updates, Keep: one.accept}
+func (one Configured) auditExporter(masking config.Mask, sink audit.Sink, key ed25519.PrivateKey) (*audit.Exporter, error) {
+	options := audit.Options{Key: key, Version: one.version, Payments: one.payments, Updates: one.updates, Keep: one.accept}
 	if one.masks {
 		masker, err := auditMasker(masking, key.Seed())
 		if err != nil {
@@ -168,27 +189,18 @@ func (one configuredExporter) auditExporter(masking config.Mask, sink audit.Sink
 	return audit.New(sink, options), nil
 }
 
-// configuredExporters returns the engine's exporters for the entries. It opens the audit key, so the data folder must be locked.
-func configuredExporters(n *node, keys *auditKeys, store *ops.Store, list []configuredExporter) ([]enginenode.Exporter, error) {
-	if err := keys.open(n, len(list) > 0 || n.Backup.ArchivesLog()); err != nil {
-		return nil, failure.New("start", "audit.key: "+err.Error(), "")
+// Audits reports whether an exporter writes the access records, which are messages.
+func (one Configured) Audits() bool {
+	published := record.Record{
+		Type: record.Event, ValueType: record.MessageValue, Intent: record.MessagePublished, Value: record.NewValue(record.MessageValue),
 	}
-	if _, err := auditMasker(n.Mask, nil); err != nil {
-		return nil, failure.AtStart(err)
-	}
-	var exporters []enginenode.Exporter
-	for _, one := range list {
-		if one.eventTopics != nil {
-			exporters = append(exporters, eventTopicsExporter(n, keys, store, one))
-			continue
-		}
-		build := func(key ed25519.PrivateKey) (*audit.Exporter, error) {
-			return one.auditExporter(n.Mask, one.watchedSink(n), key)
-		}
-		exporters = append(exporters, enginenode.Exporter{
-			ID: one.id, Accept: func(r *record.Record) bool { return one.accept(r) || one.payments && entry.IsRecord(r) }, Required: one.required,
-			New: func() export.Exporter { return &keyedExporter{keys: keys, build: build} },
-		})
-	}
-	return exporters, nil
+	return one.accept != nil && one.accept(&published)
 }
+
+// Rebuilds reports whether an exporter writes, in clear, all that the operations store needs.
+func (one Configured) Rebuilds() bool {
+	return one.accept != nil && !one.masks && checkStoreFilter(one.accept) == nil && hasJournals(one.accept)
+}
+
+// HasSink is false for the kind kafka-events, which does not export the log's records.
+func (one Configured) HasSink() bool { return one.eventTopics == nil }

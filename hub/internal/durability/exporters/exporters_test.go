@@ -6,8 +6,13 @@ import (
 
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/exporter/audit"
+	"github.com/payhub/payhub/exporter/kafka"
 	"github.com/payhub/payhub/hub/internal/config"
 )
+
+func catalogOf[C any](kind string, sinks func(C) (func() audit.Sink, error)) Catalog {
+	return Catalog{Kinds: map[string]Kind{kind: KindOf(sinks)}}
+}
 
 // tried is a kind of exporter that keeps what it was given.
 type tried struct {
@@ -17,20 +22,20 @@ type tried struct {
 
 func TestEntriesOfExportersAreReadStrictly(t *testing.T) {
 	var got tried
-	defer Register(WithExporter("tried", func(s tried) (func() audit.Sink, error) {
+	catalog := catalogOf("tried", func(s tried) (func() audit.Sink, error) {
 		got = s
 		return func() audit.Sink { return nil }, nil
-	}))()
-	read := func(exporters string) ([]configuredExporter, error) {
+	})
+	read := func(exporters string) ([]Configured, error) {
 		loaded, err := config.Load(config.Sources{Environ: []string{"PAYHUB_EXPORTERS=" + exporters}})
 		if err != nil {
 			t.Fatal(err)
 		}
-		return readExporters(t.Context(), loaded)
+		return catalog.Read(t.Context(), loaded)
 	}
 	t.Setenv("PAYHUB_SECRET_TRIED", "s3cret")
 	list, err := read(`[{kind: tried, where: there, password: "{{secrets.TRIED}}"}, {kind: tried, id: other, required: true, filter: {records: [command]}}]`)
-	if err != nil || len(list) != 2 || list[0].id != "tried" || list[1].id != "other" || list[0].required || !list[1].required {
+	if err != nil || len(list) != 2 || list[0].ID != "tried" || list[1].ID != "other" || list[0].required || !list[1].required {
 		t.Errorf("read %+v, %v", list, err)
 	}
 	if _, err := read(`[{kind: tried, where: there, password: "{{secrets.TRIED}}"}]`); err != nil || got != (tried{"there", "s3cret"}) {
@@ -65,7 +70,7 @@ func TestTheStoreIsFilledFromKafkaOnlyWithAllThatItNeeds(t *testing.T) {
 			t.Fatal(err)
 		}
 		var warned bool
-		settings, err := kafkaExporter(t.Context(), loaded, func(string) { warned = true })
+		settings, err := StoreSource(t.Context(), loaded, func(string) { warned = true })
 		if c.want == "" && warned == strings.Contains(c.exporters, "journal") {
 			t.Errorf("%s: a warning about the journal: %v", c.exporters, warned)
 		}
@@ -76,7 +81,8 @@ func TestTheStoreIsFilledFromKafkaOnlyWithAllThatItNeeds(t *testing.T) {
 }
 
 func TestThePheeProfileLeavesTimersOut(t *testing.T) {
-	one, err := readExporter(t.Context(), &config.Loaded{}, map[string]any{"kind": "kafka", "profile": "phee", "brokers": []any{"127.0.0.1:9092"}})
+	one, err := catalogOf("kafka", kafka.Sinks).read(t.Context(), &config.Loaded{},
+		map[string]any{"kind": "kafka", "profile": "phee", "brokers": []any{"127.0.0.1:9092"}})
 	if err != nil {
 		t.Fatal(err)
 	}

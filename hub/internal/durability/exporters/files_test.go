@@ -1,10 +1,12 @@
 package exporters
 
 import (
+	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"testing"
 
+	"github.com/payhub/payhub/exporter/file"
 	"github.com/payhub/payhub/hub/internal/config"
 )
 
@@ -17,7 +19,7 @@ func TestOnlyTheFilesOfAMaskedExporterAreServed(t *testing.T) {
 	for id, want := range map[string]int{"file": http.StatusOK, "clear": http.StatusForbidden, "other": http.StatusNotFound} {
 		request, response := httptest.NewRequest(http.MethodGet, "/", nil), httptest.NewRecorder()
 		request.SetPathValue("id", id)
-		serveExporterFiles(&node{Loaded: loaded})(response, request)
+		catalogOf("file", file.New).ServeFiles(loaded, slog.Default())(response, request)
 		if response.Code != want {
 			t.Errorf("%s: %d %s", id, response.Code, response.Body)
 		}

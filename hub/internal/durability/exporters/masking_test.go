@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/payhub/payhub/exporter/kafka"
 	"github.com/payhub/payhub/hub/internal/config"
 )
 
@@ -18,8 +19,8 @@ func TestAConsumerThatNeedsRealValuesGetsNoPseudonymsByDefault(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		_, ofImporter := readExporters(t.Context(), loaded)
-		_, ofStore := kafkaExporter(t.Context(), loaded, func(string) {})
+		_, ofImporter := catalogOf("kafka", kafka.Sinks).Read(t.Context(), loaded)
+		_, ofStore := StoreSource(t.Context(), loaded, func(string) {})
 		for _, err := range []error{ofImporter, ofStore} {
 			if (err != nil) != c.isRejected || err != nil && !strings.Contains(err.Error(), "Add mask: false") {
 				t.Errorf("%+v: %v", c, err)

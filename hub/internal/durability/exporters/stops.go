@@ -6,6 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/payhub/payhub/internal/auth/guard"
+
 	enginenode "github.com/payhub/payhub/engine/node"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/platform/retry"
@@ -18,20 +20,19 @@ const (
 	exporterPoll = 250 * time.Millisecond
 )
 
-// protectRecords puts the requests that stop an exporter or delete a backup under maker-checker. It also lets the exporters deliver
+// States reads the state of the exporters of all partitions.
+type States func(context.Context) enginenode.ExporterStates
+
+// ProtectRecords puts the requests that stop an exporter or delete a backup under maker-checker. It also lets the exporters deliver
 // the access record of a request that stops them, or that stops the engine from accepting the record.
-func protectRecords(p process, mux *http.ServeMux, next http.Handler) {
-	guard := p.listeners.access.Guard
-	if guard == nil {
-		return
-	}
+func ProtectRecords(mux *http.ServeMux, next http.Handler, guard *guard.Guard, fourEyes []string, states States) {
 	stop := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		ctx, cancel := context.WithTimeout(r.Context(), lastRecordTimeout)
 		defer cancel()
 		guard.Trail.Flush(ctx)
 		recorded := time.Now()
 		for retry.Sleep(ctx, exporterPoll) {
-			if hasDelivered(exporterStates(ctx, p), r.PathValue("id"), recorded) {
+			if hasDelivered(states(ctx), r.PathValue("id"), recorded) {
 				break
 			}
 		}
@@ -45,21 +46,11 @@ func protectRecords(p process, mux *http.ServeMux, next http.Handler) {
 			mux.Handle(pattern, handler)
 		}
 	}
-	pauses, deletions := slices.Contains(p.Operations.FourEyes, auth.PauseExporter), slices.Contains(p.Operations.FourEyes, auth.DeleteBackup)
+	pauses, deletions := slices.Contains(fourEyes, auth.PauseExporter), slices.Contains(fourEyes, auth.DeleteBackup)
 	handle(guard.Policy().FourEyes, stop, "POST /actuator/exporters/{id}/disable", "POST /actuator/exporters/{id}/delete")
 	handle(pauses, stop, "POST /actuator/exporters/{id}/pause", "POST /actuator/exporting/pause", "POST /actuator/partitions/pauseExporting")
 	handle(false, stop, "POST /actuator/partitions/pauseProcessing") // an emergency stop cannot wait for an approver
 	handle(deletions, next, "DELETE /actuator/backupRuntime/{id}", "DELETE /actuator/backups/{id}")
-}
-
-func exporterStates(ctx context.Context, p process) enginenode.ExporterStates {
-	if engine := p.cluster.local(); engine != nil {
-		return engine.ExporterStates(ctx)
-	}
-	if gateway := p.cluster.gateway.Load(); gateway != nil {
-		return gateway.ExporterStates(ctx)
-	}
-	return enginenode.ExporterStates{}
 }
 
 // hasDelivered reports whether an exporter has no undelivered record from before a time. An empty id stands for all exporters.

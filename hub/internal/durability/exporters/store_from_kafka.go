@@ -8,15 +8,14 @@ import (
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/exporter/kafka"
 	"github.com/payhub/payhub/hub/internal/config"
-	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/ops/opsstore"
 	"github.com/payhub/payhub/internal/platform/failure"
 )
 
 // fillFromKafka fills the operations store from the topics of the first Kafka exporter. The exporter that it returns only reports
 // the store's progress to the engine.
-func fillFromKafka(ctx context.Context, n *node, store *ops.Store) (func() export.Exporter, error) {
-	settings, err := kafkaExporter(ctx, n.Loaded, func(text string) { n.log.Warn(text) })
+func (n Node) fillFromKafka(ctx context.Context) (func() export.Exporter, error) {
+	settings, err := StoreSource(ctx, n.Settings, func(text string) { n.Log.Warn(text) })
 	if err != nil {
 		return nil, failure.Usage("configuration", "operations.source is kafka: "+err.Error(), "see docs/guides/operate/cluster.md")
 	}
@@ -25,18 +24,20 @@ func fillFromKafka(ctx context.Context, n *node, store *ops.Store) (func() expor
 		return nil, failure.Usage("configuration", "operations.source is kafka, but its exporter cannot be used: "+err.Error(),
 			"see docs/guides/integrate/audit.md")
 	}
-	source := &opsstore.Topics{Store: store, Connect: reader.Connect, Names: reader.Topics, JSON: reader.JSON, Log: n.log.With("part", "operations store")}
-	n.background(source.Run)
-	return func() export.Exporter { return opsstore.NewArrivals(store, source.Failure) }, nil
+	source := &opsstore.Topics{
+		Store: n.Store, Connect: reader.Connect, Names: reader.Topics, JSON: reader.JSON, Log: n.Log.With("part", "operations store"),
+	}
+	n.Background(source.Run)
+	return func() export.Exporter { return opsstore.NewArrivals(n.Store, source.Failure) }, nil
 }
 
-// kafkaExporter returns the settings of the first Kafka exporter.
-func kafkaExporter(ctx context.Context, c *config.Loaded, warn func(string)) (s kafka.Settings, err error) {
+// StoreSource returns the settings of the first Kafka exporter.
+func StoreSource(ctx context.Context, c *config.Loaded, warn func(string)) (s kafka.Settings, err error) {
 	for _, settings := range c.Exporters {
 		if settings["kind"] != "kafka" {
 			continue
 		}
-		entry, err := ReadExporterEntry(ctx, c, settings)
+		entry, err := ReadEntry(ctx, c, settings)
 		if err != nil {
 			return s, err
 		}
@@ -50,8 +51,7 @@ func kafkaExporter(ctx context.Context, c *config.Loaded, warn func(string)) (s 
 		if err := requireMaskStated(c, entry, "the operations store"); err != nil {
 			return s, err
 		}
-		entries := &record.Record{Type: record.Event, ValueType: record.JournalValue, Intent: record.JournalAppended, Value: &record.Journal{}}
-		if !accept(entries) {
+		if !hasJournals(accept) {
 			warn("operations.source is kafka, and the filter of its exporter leaves out JOURNAL records, so lists show every payment " +
 				"with legs as IN_DOUBT: set filter: {include: [usual, job_batch, journal]}")
 		}
@@ -69,4 +69,8 @@ func checkStoreFilter(accept func(*record.Record) bool) error {
 		}
 	}
 	return nil
+}
+
+func hasJournals(accept func(*record.Record) bool) bool {
+	return accept(&record.Record{Type: record.Event, ValueType: record.JournalValue, Intent: record.JournalAppended, Value: &record.Journal{}})
 }

@@ -11,12 +11,9 @@ import (
 	"github.com/payhub/payhub/internal/platform/periodic"
 )
 
-// watchStore writes the node's heartbeats to the operations store, which may be nil.
-func watchStore(n *node, engine *enginenode.Node, store *ops.Store) {
-	if store != nil {
-		w := storeWatch{engine: engine, store: store, refilling: map[int32]bool{}}
-		n.startJob(periodic.StoreHeartbeat, w.run)
-	}
+// StoreHeartbeat returns the job that writes a node's heartbeats to the operations store.
+func StoreHeartbeat(engine *enginenode.Node, store *ops.Store) periodic.Func {
+	return storeWatch{engine: engine, store: store, refilling: map[int32]bool{}}.run
 }
 
 type storeWatch struct {

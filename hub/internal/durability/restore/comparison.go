@@ -3,23 +3,27 @@ package restore
 import (
 	"context"
 	"errors"
+	"log/slog"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	enginenode "github.com/payhub/payhub/engine/node"
+	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/durability/exporters"
 	"github.com/payhub/payhub/hub/internal/records/register"
 	"github.com/payhub/payhub/hub/internal/records/restored"
 	"github.com/payhub/payhub/internal/platform/periodic"
 	"github.com/payhub/payhub/internal/platform/retry"
 )
 
-// storeComparison stops the hub once a partition's leader has found another log in the archive or the operations store. Each gateway
+// Comparison stops the hub once a partition's leader has found another log in the archive or the operations store. Each gateway
 // runs one. Until its first result the gateway does not say whether a recovery is awaited, so no money moves through it.
-type storeComparison struct {
-	process
+type Comparison struct {
 	client   *sdk.Client
+	states   exporters.States
+	log      *slog.Logger
 	recorded map[restored.Finding]bool
 	compared chan struct{}
 	release  func()
@@ -30,38 +34,38 @@ type storeComparison struct {
 const otherLogWarning = "a store has records that the engine lacks, so the hub pays nothing unless that loss was accepted; " +
 	"run payhub doctor"
 
-func newStoreComparison(p process) *storeComparison {
+// NewComparison returns a comparison that has not run.
+func NewComparison(c *config.Loaded, states exporters.States, log *slog.Logger) *Comparison {
 	compared := make(chan struct{})
 	release := sync.OnceFunc(func() { close(compared) })
-	return &storeComparison{process: p, recorded: map[restored.Finding]bool{}, compared: compared, release: release}
-}
-
-// mayHaveWitness reports whether a store can show that the engine went back. Only a node with the engine knows that none can.
-func mayHaveWitness(n *node) bool {
-	return n.Backup.ArchivesLog() || n.Operations.Store != "none" || !n.HasRole("engine")
-}
-
-func (c *storeComparison) start(client *sdk.Client) {
-	c.client = client
-	if !mayHaveWitness(c.node) {
-		c.release()
-		return
+	if !MayHaveWitness(c) {
+		release()
 	}
-	c.onWarnings(func() []string { // The node stays ready, because operators need it to end the stop.
-		if c.hasOtherLog.Load() {
-			return []string{otherLogWarning}
-		}
-		return nil
-	})
-	c.background(func(ctx context.Context) {
-		c.compareFirst(ctx)
-		c.telemetry.Jobs.Run(ctx, periodic.StoreComparison, func(ctx context.Context, _ time.Time) error {
-			return c.record(ctx, exporterStates(ctx, c.process))
-		})
-	})
+	return &Comparison{states: states, log: log, recorded: map[restored.Finding]bool{}, compared: compared, release: release}
 }
 
-func (c *storeComparison) await(ctx context.Context) error {
+// MayHaveWitness reports whether a store can show that the engine went back. Only a node with the engine knows that none can.
+func MayHaveWitness(c *config.Loaded) bool {
+	return c.Backup.ArchivesLog() || c.Operations.Store != "none" || !c.HasRole("engine")
+}
+
+// Run compares until ctx ends. partitions counts those of the cluster.
+func (c *Comparison) Run(ctx context.Context, client *sdk.Client, partitions func() int, jobs *periodic.Runner) {
+	c.client = client
+	c.compareFirst(ctx, partitions)
+	jobs.Run(ctx, periodic.StoreComparison, func(ctx context.Context, _ time.Time) error { return c.record(ctx, c.states(ctx)) })
+}
+
+// Warnings has one while a store has another log. The node stays ready, because operators need it to end the stop.
+func (c *Comparison) Warnings() []string {
+	if c.hasOtherLog.Load() {
+		return []string{otherLogWarning}
+	}
+	return nil
+}
+
+// Await returns once the first comparison has ended.
+func (c *Comparison) Await(ctx context.Context) error {
 	select {
 	case <-c.compared:
 		return nil
@@ -72,11 +76,11 @@ func (c *storeComparison) await(ctx context.Context) error {
 
 // compareFirst waits for the verdict of each partition. A store that hangs or a partition without a leader must not stop payments, so
 // the wait ends [ownStoresWait] after the first leader has responded.
-func (c *storeComparison) compareFirst(ctx context.Context) {
+func (c *Comparison) compareFirst(ctx context.Context, countPartitions func() int) {
 	var firstResponse time.Time
 	for range (retry.Backoff{First: 5 * time.Millisecond, Max: 200 * time.Millisecond}).Attempts(ctx) {
-		states := exporterStates(ctx, c.process)
-		partitions := len(c.cluster.member().Router().PartitionIDs())
+		states := c.states(ctx)
+		partitions := countPartitions()
 		if hasLeader := len(states.Silent) < partitions; hasLeader && firstResponse.IsZero() {
 			firstResponse = time.Now()
 		}
@@ -104,7 +108,7 @@ func haveCompared(exporters []enginenode.ExporterState, partitions int) bool {
 }
 
 // record writes new findings to the log.
-func (c *storeComparison) record(ctx context.Context, states enginenode.ExporterStates) error {
+func (c *Comparison) record(ctx context.Context, states enginenode.ExporterStates) error {
 	ctx, cancel := context.WithTimeout(ctx, ownStoresWait)
 	defer cancel()
 	findings := otherLogs(states)

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -17,7 +16,7 @@ import (
 	"github.com/payhub/payhub/engine/raftlog"
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
-	"github.com/payhub/payhub/hub/internal/records/settings"
+	"github.com/payhub/payhub/hub/internal/execution/ledgers"
 	"github.com/payhub/payhub/internal/platform/failure"
 )
 
@@ -28,13 +27,8 @@ const (
 	ledgerCheckTimeout = 3 * time.Second
 )
 
-// ledgerFile is where a tenant's built-in ledger is kept unless it has a URL.
-func ledgerFile(c *config.Loaded, tenant string) string {
-	return filepath.Join(c.Engine.Data, "ledger-"+tenant+".db")
-}
-
-// restoreNote returns nil unless the node opens ledgers, and a restore has made its data folder.
-func restoreNote(c *config.Loaded, dev bool) (*backup.Note, error) {
+// ReadNote returns nil unless the node opens ledgers, and a restore has made its data folder.
+func ReadNote(c *config.Loaded, dev bool) (*backup.Note, error) {
 	if !c.HasRole("connectors") && !dev {
 		return nil, nil
 	}
@@ -44,10 +38,10 @@ func restoreNote(c *config.Loaded, dev bool) (*backup.Note, error) {
 	return backup.ReadNote(c.Engine.Data)
 }
 
-// checkRestoredLedgers fails the first start after a restore if the ledger of a tenant in the node's file is missing. The node would
+// CheckFirstStart fails the first start after a restore if the ledger of a tenant in the node's file is missing. The node would
 // otherwise continue the restored payments on new, empty books.
-func checkRestoredLedgers(ctx context.Context, c *config.Loaded, dev bool) error {
-	note, err := restoreNote(c, dev)
+func CheckFirstStart(ctx context.Context, c *config.Loaded, dev bool) error {
+	note, err := ReadNote(c, dev)
 	if err != nil || note == nil {
 		return failure.AtStart(err)
 	}
@@ -61,32 +55,6 @@ func checkRestoredLedgers(ctx context.Context, c *config.Loaded, dev bool) error
 	return nil
 }
 
-// checkStoredLedgers does the same for stored settings, which only a running engine shows. It covers the tenants that were stored
-// before the restore, also if the recovery has brought them back, until the node serves them.
-func (f *follower) checkStoredLedgers(ctx context.Context, next *config.Loaded) error {
-	note, err := restoreNote(next, f.root.dev)
-	if err != nil || note == nil {
-		return err
-	}
-	history, err := f.History(ctx)
-	if err != nil {
-		return err
-	}
-	beforeRestore := slices.DeleteFunc(history, func(v settings.Version) bool { return v.RequestedAt.UnixMilli() > note.At })
-	earlier, err := f.read(ctx, beforeRestore.Latest())
-	if err != nil {
-		return err
-	}
-	current := f.current.Load()
-	unchecked := slices.DeleteFunc(slices.Clone(next.Hub.Tenants), func(t tenant.Tenant) bool {
-		return !earlier.HasTenant(t.ID) || current != nil && current.applied.HasTenant(t.ID)
-	})
-	if err := missingLedgers(ctx, next, unchecked); err != nil {
-		return fmt.Errorf("%w (%s)", err, ledgerHint)
-	}
-	return nil
-}
-
 // CheckLedgers returns an error if a restored node would not start, or not pay, for lack of a ledger.
 func CheckLedgers(ctx context.Context, c *config.Loaded) error {
 	if !c.HasRole("connectors") {
@@ -96,7 +64,12 @@ func CheckLedgers(ctx context.Context, c *config.Loaded) error {
 	if err != nil {
 		return fmt.Errorf("the settings of payhub config apply: %w", err)
 	}
-	if err := missingLedgers(ctx, c, slices.Concat(c.Hub.Tenants, stored)); err != nil {
+	return CheckLedgersOf(ctx, c, slices.Concat(c.Hub.Tenants, stored))
+}
+
+// CheckLedgersOf returns an error that names the missing ledgers of some tenants.
+func CheckLedgersOf(ctx context.Context, c *config.Loaded, tenants []tenant.Tenant) error {
+	if err := missingLedgers(ctx, c, tenants); err != nil {
 		return fmt.Errorf("%w (%s)", err, ledgerHint)
 	}
 	return nil
@@ -107,7 +80,7 @@ func missingLedgers(ctx context.Context, c *config.Loaded, tenants []tenant.Tena
 	defer cancel()
 	var missing []string
 	for _, t := range tenants {
-		switch address := cmp.Or(t.AccountSystem.URL, ledgerFile(c, t.ID)); {
+		switch address := cmp.Or(t.AccountSystem.URL, ledgers.File(c, t.ID)); {
 		case cmp.Or(t.AccountSystem.Kind, "ledger") != "ledger":
 		case strings.Contains(address, "://"):
 			if isEmptySchema(ctx, address) {

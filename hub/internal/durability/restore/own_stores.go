@@ -1,3 +1,5 @@
+// Package restore keeps a node from paying on data that has gone back in time. It compares the engine with its stores, withholds jobs
+// until the recovery, checks that the ledgers are there, and keeps a drill apart from production.
 package restore
 
 import (
@@ -9,6 +11,7 @@ import (
 	enginenode "github.com/payhub/payhub/engine/node"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/flows"
+	"github.com/payhub/payhub/hub/internal/durability/exporters"
 	"github.com/payhub/payhub/hub/internal/durability/logarchive"
 	"github.com/payhub/payhub/hub/internal/records/register"
 	"github.com/payhub/payhub/hub/internal/records/restored"
@@ -22,25 +25,32 @@ import (
 // ownStoresWait is how long a start waits to see that the stores are its cluster's.
 const ownStoresWait = 10 * time.Second
 
-// awaitOwnStores fails until the archive and the operations store are known to be this cluster's, or another log in them has stopped
+// Stores are the witnesses of the engine's log.
+type Stores struct {
+	Engine     *sdk.Client
+	States     exporters.States
+	HasArchive bool
+	// Operations may be nil.
+	Operations *ops.Store
+}
+
+// AwaitOwn fails until the archive and the operations store are known to be this cluster's, or another log in them has stopped
 // the hub. Nodes that have lost their data form an empty cluster, which would pay every repeated request again. It cannot pay without
 // flows, so their deployment waits for this.
-func (d flowDeployer) awaitOwnStores(ctx context.Context) error {
-	p, store := d.process, d.store
-	checksArchive, checksStore := p.Backup.ArchivesLog(), store != nil
-	if !checksArchive && !checksStore {
+func (s Stores) AwaitOwn(ctx context.Context) error {
+	if !s.HasArchive && s.Operations == nil {
 		return nil
 	}
 	waiting, cancel := context.WithTimeout(ctx, ownStoresWait)
 	defer cancel()
 	var obstacle string
 	for range (retry.Backoff{First: 20 * time.Millisecond, Max: 200 * time.Millisecond}).Attempts(waiting) {
-		states := exporterStates(waiting, p)
+		states := s.States(waiting)
 		if found := otherLogs(states); len(found) > 0 {
-			return d.stopBeforeDeployment(ctx, found[0])
+			return s.stopBeforeDeployment(ctx, found[0])
 		}
-		if obstacle = archiveObstacle(states); obstacle == "" && checksStore {
-			obstacle = storeObstacle(waiting, states, store)
+		if obstacle = archiveObstacle(states); obstacle == "" && s.Operations != nil {
+			obstacle = storeObstacle(waiting, states, s.Operations)
 		}
 		if obstacle == "" {
 			return nil
@@ -50,12 +60,12 @@ func (d flowDeployer) awaitOwnStores(ctx context.Context) error {
 }
 
 // stopBeforeDeployment deploys only the flow that records a stop, and returns once each node knows of that.
-func (d flowDeployer) stopBeforeDeployment(ctx context.Context, found restored.Finding) error {
-	err := restored.Stop(ctx, d.client, found)
+func (s Stores) stopBeforeDeployment(ctx context.Context, found restored.Finding) error {
+	err := restored.Stop(ctx, s.Engine, found)
 	if register.IsUndeployed(err) {
 		f, _ := flows.Find(flows.PaymentRecord)
-		if _, err = d.client.Deploy(ctx, sdk.Resource{Name: flows.BuiltInFolder + f.File, Content: f.BPMN()}); err == nil {
-			err = restored.Stop(ctx, d.client, found)
+		if _, err = s.Engine.Deploy(ctx, sdk.Resource{Name: flows.BuiltInFolder + f.File, Content: f.BPMN()}); err == nil {
+			err = restored.Stop(ctx, s.Engine, found)
 		}
 	}
 	if err != nil {

@@ -42,7 +42,7 @@ func storedTenants(ctx context.Context, c *config.Loaded) ([]tenant.Tenant, erro
 	if err != nil {
 		return nil, err
 	}
-	resolved, err := withSecrets(ctx, secrets(c), []any(document))
+	resolved, err := config.WithSecrets(ctx, c.Connectors.SecretSource(), []any(document))
 	if err != nil {
 		return nil, err
 	}

@@ -11,16 +11,16 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
-
 	"github.com/payhub/payhub/adapters/ams/ledger"
+	"github.com/payhub/payhub/hub/internal/execution/ledgers"
 	"github.com/payhub/payhub/hub/internal/operators/doctor"
 	"github.com/payhub/payhub/internal/ops"
 )
 
 // readDatabases reads the PostgreSQL servers of the ledgers and of the operations store.
-func (x examiner) readDatabases(ctx context.Context, f *doctor.Facts) error {
+func (x Node) readDatabases(ctx context.Context, f *doctor.Facts) error {
 	for _, t := range x.Hub.Tenants {
-		books := x.ledgers[t.ID]
+		books := x.Ledgers[t.ID]
 		if books == nil || !strings.HasPrefix(t.AccountSystem.URL, "postgres") {
 			continue
 		}
@@ -31,29 +31,29 @@ func (x examiner) readDatabases(ctx context.Context, f *doctor.Facts) error {
 		if err != nil {
 			return fmt.Errorf("the ledger of %s: %w", t.ID, err)
 		}
-		l.Tenant, l.Owner, l.StoredOwner = t.ID, ledgerOwner(t), ledger.OwnerOf(books)
+		l.Tenant, l.Owner, l.StoredOwner = t.ID, ledgers.Owner(t), ledger.OwnerOf(books)
 		f.Ledgers = append(f.Ledgers, l)
 	}
-	if x.store == nil || !strings.HasPrefix(x.Operations.Store, "postgres") {
+	if x.Store == nil || !strings.HasPrefix(x.Operations.Store, "postgres") {
 		return nil
 	}
 	_, _ = readDatabase(ctx, f, x.Operations.Store, ops.Connections) // the checks that query the store report its outage
 	return nil
 }
 
-func (x examiner) schemaWork(now time.Time) []doctor.Finding {
-	if x.store == nil {
+func (x Node) schemaWork(now time.Time) []doctor.Finding {
+	if x.Store == nil {
 		return nil
 	}
-	migratingSince, indexingSince := x.store.SchemaWork()
+	migratingSince, indexingSince := x.Store.SchemaWork()
 	return doctor.SchemaWork(now, migratingSince, indexingSince)
 }
 
-func (x examiner) unusableStandby(ctx context.Context) []doctor.Finding {
-	if x.store == nil {
+func (x Node) unusableStandby(ctx context.Context) []doctor.Finding {
+	if x.Store == nil {
 		return nil
 	}
-	return doctor.Standby(x.store.CheckStandby(ctx))
+	return doctor.Standby(x.Store.CheckStandby(ctx))
 }
 
 // readDatabase returns the durability settings of the server at an address, and adds a node's connections to that server's sum.

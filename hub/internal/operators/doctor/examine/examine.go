@@ -1,3 +1,4 @@
+// Package examine gathers the facts of a running node for package doctor, and makes the checks that must call a system.
 package examine
 
 import (
@@ -11,13 +12,19 @@ import (
 	"sync"
 	"time"
 
+	"github.com/payhub/payhub/adapters/ams/ledger"
+	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/backup"
 	"github.com/payhub/payhub/engine/dataformat"
 	enginenode "github.com/payhub/payhub/engine/node"
-	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/config/netconf"
+	"github.com/payhub/payhub/hub/internal/durability/backupcheck"
+	"github.com/payhub/payhub/hub/internal/durability/exporters"
 	"github.com/payhub/payhub/hub/internal/durability/logarchive"
+	"github.com/payhub/payhub/hub/internal/durability/restore"
+	"github.com/payhub/payhub/hub/internal/execution/places"
+	"github.com/payhub/payhub/hub/internal/execution/submission"
 	"github.com/payhub/payhub/hub/internal/operators/backoffice"
 	"github.com/payhub/payhub/hub/internal/operators/doctor"
 	"github.com/payhub/payhub/hub/internal/records/restored"
@@ -26,21 +33,48 @@ import (
 	"github.com/payhub/payhub/internal/ops"
 )
 
-// doctorTimeout leaves a request time to report the facts that could not be read.
-const doctorTimeout = 8 * time.Second
+// timeout leaves a request time to report the facts that could not be read.
+const timeout = 8 * time.Second
 
-// examiner gathers the facts of package doctor. store and bindings may be nil.
-type examiner struct {
-	*Host
-	store    *ops.Store
-	bindings *bindings
+// Check returns the findings of one subject.
+type Check = func(context.Context) []doctor.Finding
+
+// Node has the parts of a node that the doctor reads.
+type Node struct {
+	*config.Loaded
+	IsDev   bool
+	Client  *sdk.Client
+	Catalog exporters.Catalog
+	Ledgers map[string]*ledger.Ledger
+	// Each of these is nil if the node lacks the part.
+	Store    *ops.Store
+	Member   Member
+	Local    *enginenode.Node
+	Verifier *backupcheck.Verifier
+	Payments *Payments
+	// Learned lists the certificates and keys that are in no file of the node.
+	Learned func(context.Context) []doctor.Expiry
+	// Reported and Checks are the caller's own.
+	Reported []doctor.Finding
+	Checks   []Check
 }
 
-func (x examiner) examine(ctx context.Context, cluster *backoffice.Cluster) backoffice.Diagnosis {
-	if x.IsDrill {
-		return diagnoseDrill(x.node)
+// Payments has the parts that only a node which serves payments has opened.
+type Payments struct {
+	Places      *places.Directory
+	Rails       places.Set
+	Submissions *submission.Service
+	// BindingWarnings lists the tenants' flows and hooks that payments cannot use.
+	BindingWarnings func() []string
+}
+
+// Examine returns the diagnosis of a node. cluster may be nil.
+func (x Node) Examine(ctx context.Context, cluster *backoffice.Cluster) backoffice.Diagnosis {
+	if x.IsDrill { // The checks are for production. An error keeps a script from taking a drill for that.
+		notice := backoffice.DoctorFinding{Check: "drill", Level: doctor.Error, Problem: restore.DrillNotice, Fix: restore.DrillCure}
+		return backoffice.Diagnosis{NodeID: x.Engine.NodeID, Findings: []backoffice.DoctorFinding{notice}}
 	}
-	ctx, cancel := context.WithTimeout(ctx, doctorTimeout)
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	f := doctor.Facts{Config: &x.Config, Now: time.Now(), NewestFormat: dataformat.Known().Newest}
 	for _, kind := range backoffice.OptionalApproval() {
@@ -50,16 +84,10 @@ func (x examiner) examine(ctx context.Context, cluster *backoffice.Cluster) back
 	}
 	f.OptionalActions = append(f.OptionalActions, auth.FurtherApprovals()...)
 	x.readNode(&f, cluster)
-	f.Reported = append(f.Reported, setupFindings(x.process)...)
-	f.Reported = append(f.Reported, blindPulls(x)...)
-	f.Reported = append(f.Reported, supersededProviders(x.Hub.Tenants)...)
-	f.Reported = append(f.Reported, settingsFindings(x.node)...)
-	f.Reported = append(f.Reported, x.overdueJobs()...)
-	f.Reported = append(f.Reported, lostRecords(x.node)...)
-	f.Reported = append(f.Reported, x.schemaWork(f.Now)...)
-	drift := func(ctx context.Context) []doctor.Finding { return driftFindings(ctx, x.process) }
-	awaitFindings := startChecks(ctx, x.troubledPlaces, x.missingRails, x.troubledSubmissions, x.unreachableMailboxes,
-		x.flowsWithoutLegs, drift, x.kafkaTopics, x.unloadedGossipKeys, x.streamGaps, x.unusableStandby)
+	f.Reported = slices.Concat(f.Reported, x.Reported, x.blindPulls(), x.schemaWork(f.Now))
+	awaitFindings := startChecks(ctx, slices.Concat(
+		[]Check{x.troubledPlaces, x.missingRails, x.troubledSubmissions, x.unreachableMailboxes}, x.Checks,
+		[]Check{x.kafkaTopics, x.unloadedGossipKeys, x.streamGaps, x.unusableStandby})...)
 	// Each reader sets fields of its own.
 	readers := map[string]func(context.Context, *doctor.Facts) error{
 		"exporters": x.readExporters, "certificates": x.readCertificates, "api-keys": x.readKeys, "backup": x.readBackups,
@@ -98,7 +126,7 @@ func (x examiner) examine(ctx context.Context, cluster *backoffice.Cluster) back
 }
 
 // startChecks runs checks in parallel, so that one whose database hangs does not use up the time of the others.
-func startChecks(ctx context.Context, checks ...func(context.Context) []doctor.Finding) (await func() []doctor.Finding) {
+func startChecks(ctx context.Context, checks ...Check) (await func() []doctor.Finding) {
 	findings := make([][]doctor.Finding, len(checks))
 	var running sync.WaitGroup
 	for i, check := range checks {
@@ -110,20 +138,20 @@ func startChecks(ctx context.Context, checks ...func(context.Context) []doctor.F
 	}
 }
 
-func (x examiner) readLearned(ctx context.Context, f *doctor.Facts) error {
-	f.Learned = append(x.generations.root.expiries.read(ctx), x.expiries.read(ctx)...)
+func (x Node) readLearned(ctx context.Context, f *doctor.Facts) error {
+	f.Learned = x.Learned(ctx)
 	return nil
 }
 
-func (x examiner) readRestore(ctx context.Context, f *doctor.Facts) error {
+func (x Node) readRestore(ctx context.Context, f *doctor.Facts) error {
 	last, err := restored.Last(ctx, x.Client)
-	f.AwaitsRecovery, f.HasOtherLog = last.AwaitsRecovery && !isPlainEngine(ctx, x.node, x.Client), last.OtherLog.Active
+	f.AwaitsRecovery, f.HasOtherLog = last.AwaitsRecovery && !restore.IsPlainEngine(ctx, x.Loaded, x.Client), last.OtherLog.Active
 	f.BackupAt, f.RestoredAt = last.BackupAt, last.At
 	return err
 }
 
 // readNode adds what the cluster and this node report about themselves.
-func (x examiner) readNode(f *doctor.Facts, cluster *backoffice.Cluster) {
+func (x Node) readNode(f *doctor.Facts, cluster *backoffice.Cluster) {
 	report := func(check, level, problem, fix string) {
 		f.Reported = append(f.Reported, doctor.Finding{Check: check, Level: level, Problem: problem, Fix: fix})
 	}
@@ -136,7 +164,7 @@ func (x examiner) readNode(f *doctor.Facts, cluster *backoffice.Cluster) {
 			}
 		}
 	}
-	if engine := x.cluster.engine.Load(); engine != nil {
+	if engine := x.Local; engine != nil {
 		f.DataFormat = engine.Configuration().Format
 		if text := engine.Space().Warning(); text != "" {
 			report("disk", doctor.Warning, text, "Free disk space, or enlarge the volume of engine.data.")
@@ -145,48 +173,41 @@ func (x examiner) readNode(f *doctor.Facts, cluster *backoffice.Cluster) {
 		if engine.ClockJumped() {
 			report("clock", doctor.Error, "This node's clock has jumped forward. The node ignores the jump, because other nodes disagree.", clockFix)
 		}
-		if partition, by := engine.TimeAhead(); by > enginenode.MaxClockJump && !x.dev {
+		if partition, by := engine.TimeAhead(); by > enginenode.MaxClockJump && !x.IsDev {
 			const text = "The time of partition %d is %s ahead of this node's clock, so its payments are made and expire early."
 			report("clock", doctor.Error, fmt.Sprintf(text, partition, by.Round(time.Second)), clockFix)
 		}
 	}
-	if x.bindings != nil {
-		for _, text := range x.bindings.warnings() {
+	if x.Payments != nil {
+		for _, text := range x.Payments.BindingWarnings() {
 			report("bindings", doctor.Error, text, "Deploy the model, or correct the tenant's flows and hooks.")
 		}
 	}
-	if x.dev {
+	if x.IsDev {
 		report("dev", doctor.Error, "This is payhub dev, whose accounts and providers are simulated.",
 			"Run payhub init, and start payhub server.")
 	}
 }
 
-func (x examiner) readExporters(ctx context.Context, f *doctor.Facts) error {
-	configured, err := readExporters(ctx, x.Loaded)
+func (x Node) readExporters(ctx context.Context, f *doctor.Facts) error {
+	configured, err := x.Catalog.Read(ctx, x.Loaded)
 	if err != nil {
 		return err
 	}
 	for _, c := range configured {
-		if c.eventTopics != nil {
-			continue
+		if c.HasSink() {
+			f.Exporters = append(f.Exporters, doctor.Exporter{ID: c.ID, Audits: c.Audits(), Rebuilds: c.Rebuilds()})
 		}
-		accepts := func(t record.ValueType, intent record.Intent) bool {
-			return c.accept(&record.Record{Type: record.Event, ValueType: t, Intent: intent, Value: record.NewValue(t)})
-		}
-		complete := checkStoreFilter(c.accept) == nil && accepts(record.JournalValue, record.JournalAppended)
-		f.Exporters = append(f.Exporters, doctor.Exporter{
-			ID: c.id, Audits: c.audits(), Rebuilds: complete && !c.masks,
-		})
 	}
-	if member := x.cluster.member(); member != nil {
-		for _, state := range member.ExporterStates(ctx).Exporters {
+	if x.Member != nil {
+		for _, state := range x.Member.ExporterStates(ctx).Exporters {
 			f.Exporters = append(f.Exporters, doctor.Exporter{ID: state.ID, Status: state.Status})
 		}
 	}
 	return nil
 }
 
-func (x examiner) readCertificates(_ context.Context, f *doctor.Facts) error {
+func (x Node) readCertificates(_ context.Context, f *doctor.Facts) error {
 	files := map[string]string{
 		"gateway.security.cert": x.Gateway.Security.Cert, "gateway.security.ca": x.Gateway.Security.CA,
 		"node.security.cert": x.Node.Security.Cert, "node.security.ca": x.Node.Security.CA,
@@ -220,28 +241,15 @@ func (x examiner) readCertificates(_ context.Context, f *doctor.Facts) error {
 	return nil
 }
 
-func (x examiner) readKeys(_ context.Context, f *doctor.Facts) error {
-	keys, err := readAPIKeys(x.Gateway.Security.APIKeys)
+func (x Node) readKeys(_ context.Context, f *doctor.Facts) error {
+	keys, err := guard.ReadValidKeys(x.Gateway.Security.APIKeys)
 	for _, k := range keys {
 		f.Keys = append(f.Keys, doctor.Key{Name: k.Name, Role: string(k.Role), Owner: k.Owner, Tenants: k.Tenants, Expires: k.Expires})
 	}
 	return err
 }
 
-// readAPIKeys returns the keys of a file that are not revoked. The file's name may be empty.
-func readAPIKeys(file string) ([]guard.Key, error) {
-	if file == "" {
-		return nil, nil
-	}
-	content, err := os.ReadFile(file)
-	if err != nil {
-		return nil, err
-	}
-	keys, err := guard.ParseKeys(content)
-	return slices.DeleteFunc(keys, func(k guard.Key) bool { return k.Revoked }), err
-}
-
-func (x examiner) readBackups(ctx context.Context, f *doctor.Facts) error {
+func (x Node) readBackups(ctx context.Context, f *doctor.Facts) error {
 	if !x.HasRole("engine") || x.Backup.Store == "" {
 		return nil
 	}
@@ -276,14 +284,22 @@ func (x examiner) readBackups(ctx context.Context, f *doctor.Facts) error {
 		break
 	}
 	f.Backup = found
-	return x.readRestorable(ctx, found)
-}
-
-func (x examiner) readReconciliations(ctx context.Context, f *doctor.Facts) error {
-	if x.store == nil {
+	if x.Verifier == nil {
 		return nil
 	}
-	runs := ops.NewReconciliations(x.store)
+	health, err := x.Verifier.Health(ctx)
+	found.Damage, found.PastDamage = health.Damage, health.LastDamage
+	if health.Until > 0 {
+		found.VerifiedUntil = time.UnixMilli(health.Until)
+	}
+	return err
+}
+
+func (x Node) readReconciliations(ctx context.Context, f *doctor.Facts) error {
+	if x.Store == nil {
+		return nil
+	}
+	runs := ops.NewReconciliations(x.Store)
 	breaks, err := runs.OpenBreaks(ctx)
 	if err != nil {
 		return err

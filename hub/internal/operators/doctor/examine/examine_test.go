@@ -11,7 +11,7 @@ import (
 
 func TestACheckThatHangsLeavesTheOthersTheirTime(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		ctx, cancel := context.WithTimeout(t.Context(), doctorTimeout)
+		ctx, cancel := context.WithTimeout(t.Context(), timeout)
 		defer cancel()
 		want := []doctor.Finding{{Check: "hanging"}}
 		hanging := func(ctx context.Context) []doctor.Finding {

@@ -5,16 +5,17 @@ import (
 
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/durability/eventtopics"
+	"github.com/payhub/payhub/hub/internal/durability/exporters"
 	"github.com/payhub/payhub/hub/internal/operators/doctor"
 )
 
 // kafkaTopics checks the topics of each exporter to Kafka. The check of the exporters reports an invalid entry.
-func (x examiner) kafkaTopics(ctx context.Context) (findings []doctor.Finding) {
+func (x Node) kafkaTopics(ctx context.Context) (findings []doctor.Finding) {
 	if !x.HasRole("engine") { // other nodes need not reach the brokers
 		return nil
 	}
 	for _, settings := range x.Exporters {
-		entry, err := ReadExporterEntry(ctx, x.Loaded, settings)
+		entry, err := exporters.ReadEntry(ctx, x.Loaded, settings)
 		if err != nil {
 			continue
 		}

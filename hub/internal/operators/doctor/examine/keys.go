@@ -6,27 +6,31 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"time"
 
+	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/durability/exporters"
 	"github.com/payhub/payhub/hub/internal/operators/doctor"
+	"github.com/payhub/payhub/internal/platform/signingkey"
 )
 
-// sharedKeys has the public halves of the keys that all nodes must share, by their settings.
-type sharedKeys map[string]ed25519.PublicKey
+// SharedKeys has the public halves of the keys that all nodes must share, by their settings.
+type SharedKeys map[string]ed25519.PublicKey
 
-func sharedKeysOf(p process) sharedKeys {
-	ring := p.cluster.auditRing.Load()
-	if ring == nil || ring.Key() == nil {
+// SharedKeysOf returns nil for a node without an audit key.
+func SharedKeysOf(auditKey ed25519.PrivateKey, masking config.Mask) SharedKeys {
+	if auditKey == nil {
 		return nil
 	}
-	key := ring.Key()
-	keys := sharedKeys{"audit.key": key.Public().(ed25519.PublicKey)}
-	if seed, err := pseudonymSeed(p.Mask, key.Seed()); err == nil { // The exporters report a file that cannot be read.
+	keys := SharedKeys{"audit.key": auditKey.Public().(ed25519.PublicKey)}
+	if seed, err := exporters.PseudonymSeed(masking, auditKey.Seed()); err == nil { // The exporters report a file that cannot be read.
 		keys["mask.key"] = ed25519.NewKeyFromSeed(seed).Public().(ed25519.PublicKey)
 	}
 	return keys
 }
 
-func (k sharedKeys) compare(node string, other sharedKeys) (findings []doctor.Finding) {
+// Compare reports the keys in which another node differs.
+func (k SharedKeys) Compare(node string, other SharedKeys) (findings []doctor.Finding) {
 	for _, setting := range slices.Sorted(maps.Keys(k)) {
 		if theirs, isUsed := other[setting]; isUsed && !theirs.Equal(k[setting]) {
 			findings = append(findings, doctor.Finding{
@@ -38,13 +42,12 @@ func (k sharedKeys) compare(node string, other sharedKeys) (findings []doctor.Fi
 	return findings
 }
 
-// replacedAuditKey reports a rotation that waits for this node's restart.
-func replacedAuditKey(p process) []doctor.Finding {
-	inUse := sharedKeysOf(p)["audit.key"]
-	if inUse == nil || p.Audit.Key == "" {
+// ReplacedAuditKey reports a rotation that waits for this node's restart.
+func ReplacedAuditKey(inUse ed25519.PrivateKey, file string) []doctor.Finding {
+	if inUse == nil || file == "" {
 		return nil
 	}
-	if inFile, err := ReadSigningKey(p.Audit.Key); err == nil && inUse.Equal(inFile.Public()) {
+	if inFile, err := signingkey.Read(file); err == nil && inUse.Equal(inFile) {
 		return nil
 	}
 	return []doctor.Finding{{
@@ -54,12 +57,12 @@ func replacedAuditKey(p process) []doctor.Finding {
 }
 
 // unloadedGossipKeys reports members that would come back from a restart with other keys than the cluster uses.
-func (x examiner) unloadedGossipKeys(ctx context.Context) (findings []doctor.Finding) {
-	engine := x.cluster.engine.Load()
+func (x Node) unloadedGossipKeys(ctx context.Context) (findings []doctor.Finding) {
+	engine := x.Local
 	if engine == nil {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, fingerprintsTimeout)
+	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
 	members, _ := engine.GossipKeys(ctx) // A single node has no gossip, and other checks report a member that is down.
 	for _, m := range members {

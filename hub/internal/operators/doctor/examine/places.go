@@ -9,15 +9,14 @@ import (
 )
 
 // troubledPlaces reports the account systems and rails that are down, paused or low on float.
-func (x examiner) troubledPlaces(ctx context.Context) (findings []doctor.Finding) {
-	if x.bindings == nil { // only a node that serves payments has opened the places
+func (x Node) troubledPlaces(ctx context.Context) (findings []doctor.Finding) {
+	if x.Payments == nil {
 		return nil
 	}
 	report := func(problem, fix string) {
 		findings = append(findings, doctor.Finding{Check: "places", Level: doctor.Warning, Problem: problem, Fix: fix})
 	}
-	directory, _ := x.places() // the node would not have started after an error
-	for _, p := range directory.All {
+	for _, p := range x.Payments.Places.All {
 		if reason := p.WhyStopped(ctx); reason != "" {
 			findings = append(findings, doctor.Finding{
 				Check: "places", Level: doctor.Error, Problem: fmt.Sprintf("The ledger of %s is stopped: %s.", p.Place, reason),
@@ -32,8 +31,7 @@ func (x examiner) troubledPlaces(ctx context.Context) (findings []doctor.Finding
 				"Fix the cause, or contact the provider. payhub place list shows the payments that wait.")
 		}
 	}
-	rails, _ := x.rails()
-	for _, c := range rails {
+	for _, c := range x.Payments.Rails {
 		paused, low := c.Alerts(ctx)
 		if paused {
 			report(fmt.Sprintf("The rail %s is paused.", c.Place), "Fix the cause that payhub rail list shows, and run payhub rail resume.")

@@ -11,18 +11,18 @@ import (
 )
 
 // missingRails reports the rails that have open payments and are no longer configured.
-func (x examiner) missingRails(ctx context.Context) (findings []doctor.Finding) {
-	if x.store == nil || x.bindings == nil { // only a node that serves payments has opened the rails
+func (x Node) missingRails(ctx context.Context) (findings []doctor.Finding) {
+	if x.Store == nil || x.Payments == nil {
 		return nil
 	}
 	report := func(problem, fix string) {
 		findings = append(findings, doctor.Finding{Check: "rails", Level: doctor.Error, Problem: problem, Fix: fix})
 	}
-	open, err := x.store.OpenByRail(ctx)
+	open, err := x.Store.OpenByRail(ctx)
 	if err != nil {
 		report("This could not be checked: "+err.Error()+".", "Fix the cause, and check again.")
 	}
-	configured, _ := x.rails()
+	configured := x.Payments.Rails
 	for at, count := range open {
 		if configured.Find(at.Tenant, at.Rail) == nil {
 			report(fmt.Sprintf("Tenant %s has no rail %s, which has open payments (%d).", at.Tenant, at.Rail, count.Open),
@@ -34,12 +34,11 @@ func (x examiner) missingRails(ctx context.Context) (findings []doctor.Finding) 
 }
 
 // blindPulls reports the rails whose lists lack the incoming payments that they have notified.
-func blindPulls(x examiner) (findings []doctor.Finding) {
-	if x.bindings == nil {
+func (x Node) blindPulls() (findings []doctor.Finding) {
+	if x.Payments == nil {
 		return nil
 	}
-	configured, _ := x.rails()
-	for _, c := range configured {
+	for _, c := range x.Payments.Rails {
 		missed, faulty := c.Pulls.Missed()
 		if !faulty {
 			continue
@@ -54,12 +53,11 @@ func blindPulls(x examiner) (findings []doctor.Finding) {
 }
 
 // unreachableMailboxes lists the files of each rail that fetches them, which tests its address, its host key and its credentials.
-func (x examiner) unreachableMailboxes(ctx context.Context) (findings []doctor.Finding) {
-	if x.bindings == nil {
+func (x Node) unreachableMailboxes(ctx context.Context) (findings []doctor.Finding) {
+	if x.Payments == nil {
 		return nil
 	}
-	configured, _ := x.rails()
-	for _, c := range configured {
+	for _, c := range x.Payments.Rails {
 		mailbox, fetches := c.Rail.(rail.Mailbox)
 		if !fetches {
 			continue

@@ -7,61 +7,29 @@ import (
 	"slices"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
+	"github.com/payhub/payhub/hub/internal/durability/exporters"
 	"github.com/payhub/payhub/hub/internal/durability/streamcopy"
 	"github.com/payhub/payhub/hub/internal/operators/doctor"
+	"golang.org/x/sync/errgroup"
 )
 
-const (
-	streamSpansCall = "audit.spans"
-	// streamGapNotice is how long a gap is reported. An export fills it in another folder, which no node sees.
-	streamGapNotice = 30 * 24 * time.Hour
-)
-
-// streamSpans returns what this node's files have of the audit streams.
-func streamSpans(ctx context.Context, n *node) (spans []streamcopy.Span, err error) {
-	exporters, err := readExporters(ctx, n.Loaded)
-	if err != nil {
-		return nil, err
-	}
-	for _, e := range exporters {
-		if e.folder == "" {
-			continue
-		}
-		own, err := streamcopy.Spans(e.folder, e.id)
-		if err != nil {
-			return nil, err
-		}
-		spans = append(spans, own...)
-	}
-	return spans, nil
-}
-
-func respondWithStreamSpans(n *node) func(context.Context, string, []byte) ([]byte, error) {
-	return func(ctx context.Context, _ string, _ []byte) ([]byte, error) {
-		spans, err := streamSpans(ctx, n)
-		if err != nil {
-			return nil, err
-		}
-		return json.Marshal(spans)
-	}
-}
+// streamGapNotice is how long a gap is reported. An export fills it in another folder, which no node sees.
+const streamGapNotice = 30 * 24 * time.Hour
 
 // streamGaps finds records that were in the files of a lost volume or a removed node. It needs the response of every member: the check
 // of the cluster reports one that is down.
-func (x examiner) streamGaps(ctx context.Context) (findings []doctor.Finding) {
-	engine := x.cluster.engine.Load()
+func (x Node) streamGaps(ctx context.Context) (findings []doctor.Finding) {
+	engine := x.Local
 	if engine == nil {
 		return nil
 	}
 	const check = "stream-files"
-	own, err := streamSpans(ctx, x.node)
+	own, err := x.Catalog.Spans(ctx, x.Loaded)
 	if err != nil {
 		problem := fmt.Sprintf("The files of the audit stream could not be checked: %v.", err)
 		return []doctor.Finding{{Check: check, Level: doctor.Warning, Problem: problem, Fix: "Fix the cause, and check again."}}
 	}
-	calls, members := engine.Router().Calls(), memberIDs(engine)
+	calls, members := engine.Router().Calls(), engine.MemberIDs()
 	others := make([][]streamcopy.Span, len(members))
 	var calling errgroup.Group
 	for i, id := range members {
@@ -69,7 +37,7 @@ func (x examiner) streamGaps(ctx context.Context) (findings []doctor.Finding) {
 			continue
 		}
 		calling.Go(func() error {
-			body, err := calls.Call(ctx, id, streamSpansCall, nil)
+			body, err := calls.Call(ctx, id, exporters.SpansCall, nil)
 			if err != nil {
 				return err
 			}

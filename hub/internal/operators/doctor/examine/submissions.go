@@ -14,11 +14,11 @@ import (
 const unsentFor = 15 * time.Minute
 
 // troubledSubmissions reports the submissions that are in doubt, or that have not left the hub.
-func (x examiner) troubledSubmissions(ctx context.Context) (findings []doctor.Finding) {
-	if x.bindings == nil { // only a node that serves payments follows them
+func (x Node) troubledSubmissions(ctx context.Context) (findings []doctor.Finding) {
+	if x.Payments == nil {
 		return nil
 	}
-	for _, q := range x.submissions().All() {
+	for _, q := range x.Payments.Submissions.All() {
 		findings = append(findings, expiringKeys(q)...)
 		open, err := q.List(ctx, 1000, "", true)
 		if err != nil {
