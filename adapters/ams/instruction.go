@@ -14,7 +14,7 @@ func WithInstruction(ctx context.Context, in contract.Instruction) context.Conte
 }
 
 // InstructionOf returns the parties and the description of an operation's payment, for the customer's statement. It returns the zero
-// value for a flow without legs, and before data format 4.
+// value for the calls of the jobs ams.*, and before data format 4.
 //
 // The instruction is no part of the body that makes a repeated reference a conflict, and it must never cause a rejection.
 func InstructionOf(ctx context.Context) contract.Instruction {

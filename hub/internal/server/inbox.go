@@ -57,7 +57,7 @@ func startInbox(h *Host) (*inbox.Inbox, error) {
 			return mojaloop.MayDecide(ctx, client, schemeHubs[m.Tenant], m)
 		}),
 		inbox.Action(contract.InboxCompensate, flows.LateBooking), inbox.Action(contract.InboxRefund, flows.LateReversal),
-		inbox.Collections(flows.LateCollection), inbox.TransferQueries(transferQueries(h)),
+		inbox.Collections(flows.LateCollection), inbox.TransferQueries(transferQueries(h)), wrapLateResults(),
 		inbox.Changed(h.safeguards().PaymentChanged))
 	callbacks.Receive, callbacks.Archive, callbacks.Report = box.Receive, h.archive, h.safeguards().Returns(box).Report
 	h.startJob(periodic.WaitingReturns, h.safeguards().BookWaitingReturns(box, *callbacks))

@@ -41,6 +41,7 @@ func startOperationsAPI(h *Host, store *ops.Store, payments *paymentParts) (*bac
 		}
 	}
 	parts.Doctor = doctor.examine
+	wrapActions(&parts)
 	a, err := backoffice.New(parts)
 	if err != nil {
 		return nil, failure.AtStart(err)

@@ -11,12 +11,17 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/internal/config/netconf"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
+	"github.com/payhub/payhub/hub/internal/operators/backoffice"
+	"github.com/payhub/payhub/hub/internal/operators/recovery"
+	"github.com/payhub/payhub/hub/internal/orders/inbox"
+	"github.com/payhub/payhub/hub/internal/phee/decisions"
 	"github.com/payhub/payhub/hub/internal/phee/flowend"
+	"github.com/payhub/payhub/hub/internal/phee/lateresults"
+	"github.com/payhub/payhub/hub/internal/phee/restore"
 	pheeworkers "github.com/payhub/payhub/hub/internal/phee/workers"
 	"github.com/payhub/payhub/hub/internal/server/telemetry"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment/admitted"
-	"github.com/payhub/payhub/internal/payment/amscall"
 	"github.com/payhub/payhub/internal/phee/jobs"
 	"github.com/payhub/payhub/internal/phee/observer"
 	"github.com/payhub/payhub/internal/platform/periodic"
@@ -82,9 +87,20 @@ func openSharedSystem(h *Host) func(tenant.Tenant) (ams.System, error) {
 		if err != nil {
 			return nil, err
 		}
-		return amscall.OnlyWithLegs(system), nil
+		return jobs.OnlyWithLegs(system), nil
 	}
 }
+
+// wrapActions lets operators decide and recover the payments without legs.
+func wrapActions(d *backoffice.Dependencies) {
+	d.Payments.WrapDecider, d.Admin.WrapRecoverer = decisions.Wrap, WrapRecoverer
+}
+
+// WrapRecoverer completes a recovery, also one that the command line runs by itself.
+var WrapRecoverer recovery.Wrapper = restore.Wrap
+
+// wrapLateResults lets the inbox judge the late messages of payments without legs.
+func wrapLateResults() inbox.Option { return inbox.WrapLateResults(lateresults.Wrap) }
 
 // describeAccountSystemJobs returns the handlers of the ams.* jobs, for their description only.
 func describeAccountSystemJobs() []sdk.Handler { return jobs.Handlers(nil) }

@@ -15,7 +15,6 @@ import (
 	"github.com/payhub/payhub/hub/internal/execution/places"
 	"github.com/payhub/payhub/hub/internal/execution/receipts"
 	"github.com/payhub/payhub/hub/internal/orders/safeguards"
-	"github.com/payhub/payhub/internal/payment/journal"
 	"github.com/payhub/payhub/internal/platform/periodic"
 	"github.com/payhub/payhub/internal/platform/retry"
 )
@@ -57,7 +56,7 @@ func startRailJobs(h *Host, c *places.Configured, intake places.Intake) {
 // newValidator returns the check of incoming payments against the account systems of this node.
 func newValidator(h *Host) places.Validator {
 	return places.Validator{
-		Collections: places.Collections{Engine: h.Client, WithLegs: journal.WithLegs},
+		Collections: places.Collections{Engine: h.Client},
 		Internal:    safeguards.AccountsOf(h.Hub.Tenants).IsInternal,
 		System: func(tenant string) (ams.System, error) {
 			if !h.HasRole("connectors") {

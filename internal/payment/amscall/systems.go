@@ -6,7 +6,6 @@ import (
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/payment"
-	"github.com/payhub/payhub/internal/payment/admitted"
 )
 
 // FindPartyAt is [FindParty] at one of a tenant's account systems, in the hub's ids of accounts. id is empty for the default system.
@@ -76,24 +75,6 @@ func (r Reads) Quote(ctx context.Context, request ams.QuoteRequest) ams.Outcome[
 func (r Reads) Balance(ctx context.Context, account ams.Account) ams.Outcome[ams.Balance] {
 	system, _, local := r.holder(account)
 	return system.Balance(ctx, local)
-}
-
-// OnlyWithLegs keeps the workers of flows without legs from crediting at a credit-only system, because they repeat their requests.
-func OnlyWithLegs(system ams.System) ams.System {
-	if !system.Capabilities().CreditOnly {
-		return system
-	}
-	return onlyWithLegs{system}
-}
-
-type onlyWithLegs struct{ ams.System }
-
-// Credit implements ams.System.
-func (s onlyWithLegs) Credit(ctx context.Context, request ams.CreditRequest) ams.Outcome[ams.Receipt] {
-	if _, hasLegs := admitted.From(ctx); !hasLegs {
-		return ams.Rejected[ams.Receipt](ams.CodeUnsupported, "a credit-only account system needs a flow with legs")
-	}
-	return s.System.Credit(ctx, request)
 }
 
 // IsLoan reports whether the account of a leg is a loan.

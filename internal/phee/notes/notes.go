@@ -28,12 +28,14 @@ type Tenant struct {
 
 // InJournals keeps the notes of a tenant's account system in the journal of the payment that they are about, so that they live as
 // long as it does. Payments are looked up under the tenants and APIs given. Notes about anything else, and about payments without a
-// journal, go to [guard.EngineNotes].
+// journal, go to [InInstances].
 func InJournals(engine *sdk.Client, tenant string, tenants []Tenant, apis []string) guard.Notes {
-	return &journalNotes{engine: engine, outside: guard.EngineNotes(engine, tenant), tenant: tenant, tenants: tenants, apis: apis, owners: map[owned]home{}}
+	return &journalNotes{
+		engine: engine, outside: InInstances(engine, tenant), tenant: tenant, tenants: tenants, apis: apis, owners: map[owned]home{},
+	}
 }
 
-// These three are the stored forms of package guard, which never change.
+// These three are stored forms, which never change.
 const (
 	apiNote      = "ams.note"
 	intentPrefix = "do:"

@@ -10,7 +10,7 @@ import (
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/fineract"
-	"github.com/payhub/payhub/adapters/ams/guard"
+	pheenotes "github.com/payhub/payhub/internal/phee/notes"
 	"github.com/payhub/payhub/internal/sim/fineractdouble"
 	"github.com/payhub/payhub/internal/testkit/fineracttest"
 )
@@ -18,7 +18,7 @@ import (
 // Of many who write a note at once one is the first, and everybody is told so; nobody is told of what another tenant noted.
 func TestANoteInTheLogIsWrittenOnce(t *testing.T) {
 	client, _ := engine(t, time.Now())
-	notes := guard.EngineNotes(client, "green")
+	notes := pheenotes.InInstances(client, "green")
 	if there, err := notes.Read(t.Context(), "end:t"); there != nil || err != nil {
 		t.Fatalf("before it is written: %q, %v", there, err)
 	}
@@ -47,7 +47,7 @@ func TestANoteInTheLogIsWrittenOnce(t *testing.T) {
 			t.Errorf("one was told %q, it is %q", value, there)
 		}
 	}
-	if other, err := guard.EngineNotes(client, "blue").Read(t.Context(), "end:t"); other != nil || err != nil {
+	if other, err := pheenotes.InInstances(client, "blue").Read(t.Context(), "end:t"); other != nil || err != nil {
 		t.Errorf("another tenant reads %q, %v", other, err)
 	}
 }
@@ -69,7 +69,8 @@ func TestFineractWithNotesInTheLog(t *testing.T) {
 	}
 	worker := func() ams.System {
 		system, err := fineract.New(fineract.Options{
-			URL: subject.Server.URL + fineractdouble.Root, Tenant: fineracttest.Tenant, User: "mifos", Password: "password", Notes: guard.EngineNotes(client, "green"),
+			URL: subject.Server.URL + fineractdouble.Root, Tenant: fineracttest.Tenant, User: "mifos", Password: "password",
+			Notes: pheenotes.InInstances(client, "green"),
 		})
 		if err != nil {
 			t.Fatal(err)

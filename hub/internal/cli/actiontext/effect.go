@@ -57,7 +57,7 @@ func (e explanation) target() contract.ActionTarget {
 func (e explanation) names() []string {
 	decided, booking := "decide."+string(e.action.Decision), e.target().Booking
 	switch {
-	case e.action.Kind == contract.ActionDecide && len(e.Movements) == 0: // A flow without legs has its own rules.
+	case e.action.Kind == contract.ActionDecide && len(e.Movements) == 0: // The console's texts describe a movement.
 		return nil
 	case e.action.Kind == contract.ActionDecide:
 		return []string{decided + "." + e.operation(), decided}

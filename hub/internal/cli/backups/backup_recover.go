@@ -13,6 +13,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/cli/kit"
 	"github.com/payhub/payhub/hub/internal/operators/recovery"
 	restoredwork "github.com/payhub/payhub/hub/internal/records/restored"
+	"github.com/payhub/payhub/hub/internal/server"
 )
 
 const recoverName = "backup recover"
@@ -102,7 +103,7 @@ func (b *backupClient) recoverPayments(ctx context.Context, address string, sinc
 		return err
 	}
 	defer client.Close()
-	report, err := recovery.Run(ctx, client, old, since)
+	report, err := recovery.Run(ctx, client, old, since, server.WrapRecoverer)
 	if printErr := b.App.Print(report, func(w io.Writer) { printRecovery(w, report) }); printErr != nil {
 		return printErr
 	}

@@ -18,6 +18,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/execution/executor"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/journal"
 	"github.com/payhub/payhub/internal/platform/httpguard"
 	"github.com/payhub/payhub/internal/platform/rejection"
 )
@@ -62,8 +63,6 @@ type Archive interface {
 // Callbacks turns a callback into a signal, which makes the executor query the rail. Only a rail.CallbackReader sees the body.
 type Callbacks struct {
 	Engine Engine
-	// WithLegs returns the payment of an instance whose legs the hub executes, and nil for any other instance.
-	WithLegs func(sdk.InstanceView) *payment.Payment
 	// Receive stores a message in the inbox, which looks for its payment under the idempotency namespaces in APIs.
 	Receive   func(ctx context.Context, in contract.Inbound) (contract.Receipt, error)
 	APIs      []string
@@ -167,11 +166,11 @@ func (c Callbacks) isAddressed(t payment.Terms, call callback) bool {
 
 // apply gives a callback to a payment. It returns errNoOperation if the callback is not for one of that payment's operations.
 func (c Callbacks) apply(ctx context.Context, view sdk.InstanceView, call callback) error {
-	p := c.WithLegs(view)
-	if p == nil || !c.isAddressed(p.Terms, call) {
+	p := journal.Read(view)
+	if !c.isAddressed(p.Terms, call) {
 		return errNoOperation
 	}
-	o := p.Operation(call.reference)
+	o := p.AdmittedOperation(call.reference)
 	if o == nil && c.provesNothing(ctx, view.Key, p, call) {
 		return nil
 	}
@@ -229,7 +228,7 @@ func (c Callbacks) signal(ctx context.Context, owner int64, p *payment.Payment, 
 	if p.Flow.Ended || p.History.Final == "" { // The settlement or a task reads the signal.
 		return nil
 	}
-	return EndOverturnedFlow(ctx, c.Engine, c.WithLegs, owner)
+	return EndOverturnedFlow(ctx, c.Engine, owner)
 }
 
 const channelRail = "rail"

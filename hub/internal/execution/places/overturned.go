@@ -8,6 +8,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/journal"
 )
 
 // FlowCanceller is the part of [sdk.Client] that EndOverturnedFlow needs.
@@ -17,13 +18,13 @@ type FlowCanceller interface {
 }
 
 // EndOverturnedFlow cancels the instance of a final payment whose outcome a rail or an operator has contradicted, which starts its
-// settlement. It is idempotent. withLegs returns the payment of an instance, or nil.
-func EndOverturnedFlow(ctx context.Context, engine FlowCanceller, withLegs func(sdk.InstanceView) *payment.Payment, instance int64) error {
+// settlement. It is idempotent.
+func EndOverturnedFlow(ctx context.Context, engine FlowCanceller, instance int64) error {
 	view, err := engine.LookupInstance(ctx, instance)
 	if err != nil {
 		return err
 	}
-	if p := withLegs(view); p == nil || !payment.IsOverturned(p) {
+	if !payment.IsOverturned(journal.Read(view)) {
 		return nil
 	}
 	if err := engine.Cancel(ctx, instance); status.Code(err) != codes.NotFound { // It may have ended by itself.

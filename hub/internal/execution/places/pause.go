@@ -96,7 +96,7 @@ func (c *Configured) Paused(ctx context.Context) bool {
 	return err != nil || state.pause != nil
 }
 
-// KnownToBePaused is like Paused, but false if the pause cannot be read. Engines that run only flows without legs cannot store one.
+// KnownToBePaused is like Paused, but false if the pause cannot be read. An engine without journals, such as Zeebe, cannot store one.
 func (c *Configured) KnownToBePaused(ctx context.Context) bool {
 	state, err := c.pauseState(ctx)
 	return err == nil && state.pause != nil

@@ -59,11 +59,11 @@ func (q *Queue) look(ctx context.Context, c candidate) (payout, error) {
 	if errors.Is(err, sdk.ErrNotFound) {
 		return payout{}, nil
 	}
-	found := payout{view: view, payment: journal.WithLegs(view)}
-	if err != nil || found.payment == nil {
+	if err != nil {
 		return payout{}, err
 	}
-	if o := found.payment.Operation(c.Reference); o != nil && found.payment.PlaceOf(o) == q.on.Place {
+	found := payout{view: view, payment: journal.Read(view)}
+	if o := found.payment.AdmittedOperation(c.Reference); o != nil && found.payment.PlaceOf(o) == q.on.Place {
 		found.operation = o
 	}
 	return found, nil

@@ -102,7 +102,7 @@ func newWorld(t *testing.T) *world {
 	on := &places.Configured{Rail: portal{}, Place: payment.Place{Tenant: "green", Rail: "acme"}, Engine: client, Now: now}
 	on.Gate, w.follower = gate.New(1, now, nil), &follower{Queue: newQueue(on, nil), id: payroll}
 	w.callbacks = &places.Callbacks{
-		Engine: client, WithLegs: journal.WithLegs, APIs: []string{journal.APITransfer}, Archive: emptyArchive{}, Report: w.storeReturn,
+		Engine: client, APIs: []string{journal.APITransfer}, Archive: emptyArchive{}, Report: w.storeReturn,
 	}
 	w.callbacks.Receive = func(_ context.Context, m contract.Inbound) (contract.Receipt, error) {
 		return contract.Receipt{}, errors.New("a member has got contradictory results: " + m.ID)

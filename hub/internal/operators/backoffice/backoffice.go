@@ -25,6 +25,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/operators/action/instances"
 	"github.com/payhub/payhub/hub/internal/operators/action/payments"
 	placeactions "github.com/payhub/payhub/hub/internal/operators/action/places"
+	"github.com/payhub/payhub/hub/internal/operators/recovery"
 	"github.com/payhub/payhub/hub/internal/operators/work"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/internal/orders/returns"
@@ -71,6 +72,8 @@ type PaymentParts struct {
 	Returns    *returns.Service
 	Exceptions breaks.ExceptionQueue
 	Reconciler *reconcile.Service
+	// WrapDecider is that of [payments.Kinds]. A node without tenants has it too.
+	WrapDecider payments.Wrapper
 }
 
 // PlaceParts are the tenants' account systems and rails. The zero value has none.
@@ -89,6 +92,7 @@ type AdminParts struct {
 	Client        *sdk.Client
 	PreviousStore string
 	FileKeys      func() []guard.Key
+	WrapRecoverer recovery.Wrapper
 }
 
 // API serves the endpoints. Make one with [New].
@@ -150,8 +154,8 @@ func declareKinds(d Dependencies, actions *action.Service) (k kinds) {
 	k.payments = &payments.Kinds{
 		Store: d.Store, Engine: d.Engine, Tenants: d.Tenants,
 		Refunds: d.Payments.Refunds, Intake: d.Payments.Intake, Systems: systems,
-		Returns: d.Payments.Returns,
-		Client:  d.Payments.Client, Suspense: d.Payments.Suspense, Places: &d.Places.Directory,
+		Returns: d.Payments.Returns, WrapDecider: d.Payments.WrapDecider,
+		Client: d.Payments.Client, Suspense: d.Payments.Suspense, Places: &d.Places.Directory,
 	}
 	k.instances = &instances.Kinds{Store: d.Store, Engine: d.Engine, MakerChecker: len(d.FourEyes) > 0}
 	k.breaks = &breaks.Kinds{
@@ -170,7 +174,7 @@ func declareKinds(d Dependencies, actions *action.Service) (k kinds) {
 	k.admin = &admin.Kinds{
 		Actions: actions, Tenants: d.Tenants, Settings: d.Admin.Settings, Webhooks: d.Admin.Webhooks, Orders: d.Admin.Orders,
 		Client: d.Admin.Client, PreviousStore: d.Admin.PreviousStore, FileKeys: d.Admin.FileKeys, Store: d.Store,
-		Keys: apikeys.NewStore(d.Admin.Client, d.Now),
+		Keys: apikeys.NewStore(d.Admin.Client, d.Now), WrapRecoverer: d.Admin.WrapRecoverer,
 	}
 	return k
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/operators/action"
 	"github.com/payhub/payhub/hub/internal/operators/backoffice"
+	"github.com/payhub/payhub/hub/internal/phee/decisions"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/testkit/opstest"
 )
@@ -68,7 +69,7 @@ func newDesk(t testing.TB, options ...option) *desk {
 		Doctor: func(context.Context, *backoffice.Cluster) backoffice.Diagnosis {
 			return backoffice.Diagnosis{Findings: []backoffice.DoctorFinding{}}
 		},
-		Payments: backoffice.PaymentParts{Refunds: d.refunds, Exceptions: d.inbox},
+		Payments: backoffice.PaymentParts{Refunds: d.refunds, Exceptions: d.inbox, WrapDecider: decisions.Wrap},
 		Admin:    backoffice.AdminParts{Client: client},
 	}
 	for _, change := range options {

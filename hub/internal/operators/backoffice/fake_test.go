@@ -19,7 +19,9 @@ import (
 	"github.com/payhub/payhub/engine/gatewaypb"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
+	queue "github.com/payhub/payhub/hub/internal/orders/inbox"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
+	"github.com/payhub/payhub/hub/internal/phee/lateresults"
 )
 
 // engine is an engine in memory, as far as operators need one: it runs the flow operator-action, and writes down what is done
@@ -294,6 +296,10 @@ func (r *refunds) EqualRefund(_ context.Context, _, original string, amount mone
 type inbox struct {
 	mu      sync.Mutex
 	settled map[string]string // who settled a message, how and why
+}
+
+func (*inbox) Obstacle(action contract.InboxAction, m contract.Inbound, view sdk.InstanceView) string {
+	return queue.New(nil, queue.WrapLateResults(lateresults.Wrap)).Obstacle(action, m, view)
 }
 
 func (i *inbox) Decide(_ context.Context, key string, d contract.InboxDecision) (string, bool, error) {

@@ -25,7 +25,8 @@ import (
 	"github.com/payhub/payhub/internal/payment/journal"
 )
 
-var errPaidSince = errors.New("it was ABORTED before the restore, and has been paid since")
+// ErrPaidSince fails the recovery of a payment whose restored flow has contradicted its record.
+var ErrPaidSince = errors.New("it was ABORTED before the restore, and has been paid since")
 
 // recoverPayments recovers the payments that changed after the backup, then the reservations of their refunds, and then the requests.
 func (r *run) recoverPayments(ctx context.Context) error {
@@ -41,20 +42,21 @@ func (r *run) recoverPayments(ctx context.Context) error {
 		}
 		last = page[len(page)-1]
 		for _, t := range page {
-			switch {
-			case t.Request:
+			if t.Request {
 				requests = append(requests, t)
-			case t.Payment == nil:
-				runWithoutLegs{r}.recoverPayment(ctx, t)
-			case t.Payment.Terms.IsGranted(), len(t.Payment.Terms.Draws()) > 0 && !payment.IsVoid(t.Payment):
+			}
+		}
+		page = slices.DeleteFunc(page, func(t ops.Transfer) bool { return t.Request })
+		r.recoverAll(ctx, page)
+		page = slices.DeleteFunc(page, func(t ops.Transfer) bool { return t.Payment.CheckAdjustable() != nil }) // They reserve nothing.
+		for _, t := range page {
+			if t.Payment.Terms.IsGranted() || len(t.Payment.Terms.Draws()) > 0 && !payment.IsVoid(t.Payment) {
 				refunds = append(refunds, t)
 			}
-			if t.Payment != nil && t.Payment.Terms.Start != nil {
+			if t.Payment.Terms.Start != nil {
 				started = append(started, t)
 			}
 		}
-		page = slices.DeleteFunc(page, func(t ops.Transfer) bool { return t.Payment == nil })
-		r.recoverAll(ctx, page)
 		r.noteRows(page)
 	}
 	// Reservations come last, because their originals must be back. An original that is still missing then has expired.
@@ -76,35 +78,34 @@ func (r *run) recoverPayments(ctx context.Context) error {
 	return ctx.Err()
 }
 
-type outcome int
-
-const (
-	unchanged outcome = iota
-	updated
-	recreated
-	// stopped is recreated, for a payment that will not be paid.
-	stopped
-)
-
 func (r *run) recoverAll(ctx context.Context, page []ops.Transfer) {
-	outcomes, errs := make([]outcome, len(page)), make([]error, len(page))
+	results, errs := make([]Result, len(page)), make([]error, len(page))
 	var running sync.WaitGroup
 	for i, t := range page {
-		running.Go(func() { outcomes[i], errs[i] = r.recoverPayment(ctx, t) })
+		running.Go(func() {
+			ctx, cancel := context.WithTimeout(ctx, callTimeout)
+			defer cancel()
+			results[i], errs[i] = r.recoverer.Recover(ctx, t)
+		})
 	}
 	running.Wait()
 	for i, t := range page {
-		switch {
-		case errs[i] != nil:
+		if errs[i] != nil {
 			r.Failed = append(r.Failed, itemOf(t, errs[i]))
-		case outcomes[i] == stopped:
+			continue
+		}
+		if results[i].Unsettled != nil {
+			r.Released = append(r.Released, itemOf(t, results[i].Unsettled))
+		}
+		switch results[i].Outcome {
+		case Stopped:
 			r.Recreated++
 			r.Stopped = append(r.Stopped, itemOf(t, nil))
-		case outcomes[i] == recreated:
+		case Recreated:
 			r.Recreated++
-		case outcomes[i] == updated:
+		case Updated:
 			r.Updated++
-		default:
+		case Unchanged:
 			r.Unchanged++
 		}
 	}
@@ -150,54 +151,63 @@ func (r *run) countStart(ctx context.Context, t ops.Transfer) {
 	}
 }
 
-func (r *run) recoverPayment(ctx context.Context, t ops.Transfer) (outcome, error) {
-	ctx, cancel := context.WithTimeout(ctx, callTimeout)
-	defer cancel()
+// replayer gives a payment its recorded legs and operations.
+type replayer struct{ *run }
+
+func (r replayer) Recover(ctx context.Context, t ops.Transfer) (Result, error) {
+	if rejection := t.Payment.CheckAdjustable(); rejection != nil {
+		return Result{}, errors.New(rejection.Reason)
+	}
+	outcome, err := r.replay(ctx, t)
+	return Result{Outcome: outcome}, err
+}
+
+func (r replayer) replay(ctx context.Context, t ops.Transfer) (Outcome, error) {
 	recorded := t.Payment
 	if recorded.Unreadable != "" {
-		return unchanged, errors.New("its record is incomplete: " + recorded.Unreadable)
+		return Unchanged, errors.New("its record is incomplete: " + recorded.Unreadable)
 	}
 	if recorded.Terms.Key.API == "" {
-		return unchanged, errors.New("its record has no idempotency key")
+		return Unchanged, errors.New("its record has no idempotency key")
 	}
 	recorded.History.Original = recorded.History.Times(recorded.History.Final != "")
-	result := updated
+	result := Updated
 	view, err := r.engine.Lookup(ctx, entry.KeyOf(recorded.Terms))
 	if errors.Is(err, sdk.ErrNotFound) {
-		if result = recreated; payment.MarkLost(recorded) {
-			result = stopped
+		if result = Recreated; payment.MarkLost(recorded) {
+			result = Stopped
 		}
 		view.Instance, err = r.recreate(ctx, t)
 	} else if err == nil {
-		current := journal.WithLegs(view)
-		if current == nil {
-			return unchanged, errors.New("its key was used again for a payment of a released flow")
+		current := journal.Read(view)
+		if rejection := current.CheckAdjustable(); rejection != nil {
+			return Unchanged, errors.New("its key was used again, and " + rejection.Reason)
 		}
 		if isUpToDate(current, recorded) || hasRecordedEntries(view, t) {
-			return unchanged, r.bindKeys(ctx, t, view.Key)
+			return Unchanged, r.bindKeys(ctx, t, view.Key)
 		}
 		// A record that was COMMITTED at first has overturned the success that the backup still has.
 		wasOverturned := recorded.History.First == contract.Committed
 		if current.History.Final == contract.Committed && payment.IsVoid(recorded) && !wasOverturned {
 			if !payment.IsLateSuccess(current, recorded) {
-				return unchanged, errPaidSince
+				return Unchanged, ErrPaidSince
 			}
 			_, err := r.appendRecord(ctx, view.Key, recorded)
-			return updated, err
+			return Updated, err
 		}
 	}
 	if err == nil {
 		err = r.bindKeys(ctx, t, view.Key)
 	}
 	if err != nil {
-		return unchanged, err
+		return Unchanged, err
 	}
 	appended, err := r.appendRecord(ctx, view.Key, recorded)
-	if err == nil && result == updated && payment.WasStopped(recorded) {
+	if err == nil && result == Updated && payment.WasStopped(recorded) {
 		err = r.cancel(ctx, view)
 	}
-	if !appended && result == updated {
-		result = unchanged
+	if !appended && result == Updated {
+		result = Unchanged
 	}
 	return result, err
 }
@@ -274,7 +284,7 @@ func (r *run) bindKeys(ctx context.Context, t ops.Transfer, instance int64) erro
 
 // recreate starts a payment that the engine has lost. It keeps the caller's data, which a credit that is still to be sent may need.
 func (r *run) recreate(ctx context.Context, t ops.Transfer) (sdk.Instance, error) {
-	variables := startVariables(t, t.Payment.Terms)
+	variables := StartVariables(t, t.Payment.Terms)
 	filter := ops.VariableFilter{InstanceKey: t.InstanceKey, ScopeKey: t.InstanceKey, Name: "customData"}
 	err := eachItem(ctx, r.old.Variables, filter, func(v ops.Variable) error {
 		variables[v.Name] = v.Value
@@ -301,8 +311,8 @@ func recreation(t ops.Transfer, variables map[string]any) sdk.Once {
 	}
 }
 
-// startVariables are those by which the operations store lists a recreated payment.
-func startVariables(t ops.Transfer, terms payment.Terms) map[string]any {
+// StartVariables are those by which the operations store lists a recreated payment.
+func StartVariables(t ops.Transfer, terms payment.Terms) map[string]any {
 	d := t.Details
 	return map[string]any{
 		contract.VarTransactionID: terms.TransactionID, contract.VarTenant: terms.Owner(), contract.VarPayeeTenant: terms.PayeeTenant,

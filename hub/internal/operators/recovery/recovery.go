@@ -39,7 +39,7 @@ type Report struct {
 	Unchanged int `json:"unchanged"`
 	// Reservations counts the refunds that were reserved again.
 	Reservations int `json:"reservations"`
-	// Released are the payments of released flows, which have no recorded legs, and the requests that cannot be recreated.
+	// Released are the payments and requests that may have moved money, and whose records are too little to bring them back.
 	Released []Item `json:"released"`
 	// Failed are the payments with legs that could not be recovered.
 	Failed []Item `json:"failed"`
@@ -163,6 +163,7 @@ type run struct {
 	engine    *sdk.Client
 	old       *ops.Store
 	restore   restored.Restore
+	recoverer Recoverer
 	since     time.Time
 	cancelled atomic.Int64
 
@@ -171,8 +172,8 @@ type run struct {
 }
 
 // Run recovers what changed in an old store after a backup was taken. The restored work continues unless a payment has failed, because
-// that one may have been stopped or refunded, or unless a model is lost, because that may have had a check.
-func Run(ctx context.Context, engine *sdk.Client, old *ops.Store, backupTime time.Time) (_ Report, err error) {
+// that one may have been stopped or refunded, or unless a model is lost, because that may have had a check. wrap may be nil.
+func Run(ctx context.Context, engine *sdk.Client, old *ops.Store, backupTime time.Time, wrap Wrapper) (_ Report, err error) {
 	r := &run{Report: Report{Released: []Item{}, Failed: []Item{}}, engine: engine, old: old}
 	if r.restore, err = restored.Last(ctx, engine); err != nil {
 		return r.Report, err
@@ -182,6 +183,9 @@ func Run(ctx context.Context, engine *sdk.Client, old *ops.Store, backupTime tim
 	}
 	if r.since, err = sinceOf(ctx, old, Since(r.restore, backupTime)); err != nil {
 		return r.Report, err
+	}
+	if r.recoverer = (replayer{r}); wrap != nil {
+		r.recoverer = wrap(r.recoverer, Session{Engine: engine, Old: old, Since: r.since, Cancel: r.cancel})
 	}
 	// A payment gets its recorded operations before it is cancelled, and a batch starts after its payments are back.
 	steps := []func(context.Context) error{

@@ -56,7 +56,7 @@ func (w *work) unwanted(ctx context.Context) sdk.Outcome[answer] {
 	if err != nil {
 		return again(err)
 	}
-	agrees, err := w.confirmsOwnPayout(ctx, owner)
+	agrees, err := w.confirms(ctx, owner)
 	if err != nil {
 		return again(err)
 	}
@@ -96,7 +96,7 @@ func (w *work) unwanted(ctx context.Context) sdk.Outcome[answer] {
 	if err := w.remember(ctx); err != nil { // another one that says the same adds nothing
 		return again(err)
 	}
-	if err := errors.Join(w.doubted(ctx, owner), w.journal(ctx)); err != nil {
+	if err := errors.Join(w.markInDoubt(ctx, owner), w.journal(ctx)); err != nil {
 		return again(err)
 	}
 	w.note("moved to the exception queue", string(w.s.Outcome))
@@ -140,7 +140,7 @@ func (w *work) lead(ctx context.Context, payment contract.EndedPayment) (first b
 
 // byPolicy has a late success dealt with as its payment says. A message that contradicts another one is for a person.
 func (w *work) byPolicy(ctx context.Context, owner *owner) sdk.Outcome[answer] {
-	if owner.running || w.s.Contradicts != 0 || !success(w.m.Facts.State) {
+	if owner.running || w.s.Contradicts != 0 || !IsSuccess(w.m.Facts.State) {
 		return w.done()
 	}
 	_, payment, err := w.payment(ctx)
@@ -163,8 +163,8 @@ func (w *work) byPolicy(ctx context.Context, owner *owner) sdk.Outcome[answer] {
 	}})
 }
 
-// success says whether a channel's word for a state means that money has moved.
-func success(state string) bool {
+// IsSuccess reports whether a channel's word for a state means that money has moved.
+func IsSuccess(state string) bool {
 	return slices.Contains([]string{"committed", "completed", "success", "successful", "done"}, strings.ToLower(state))
 }
 

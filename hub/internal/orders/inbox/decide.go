@@ -40,10 +40,10 @@ func (b *Inbox) decide(ctx context.Context, job sdk.Job[variables]) sdk.Outcome[
 	case contract.InboxCompensate, contract.InboxRefund:
 		got, err = w.act(ctx, d)
 	default:
-		err = fmt.Errorf("%w: there is no action %q", errNotDone, d.Action)
+		err = fmt.Errorf("%w: there is no action %q", ErrNotDone, d.Action)
 	}
 	switch {
-	case errors.Is(err, errNotDone):
+	case errors.Is(err, ErrNotDone):
 		w.decided(d, err.Error())
 		w.s.Next, w.s.Reason = contract.InboxDesk, err.Error()
 		if w.s.Outcome == contract.InboxBuffered {
@@ -61,8 +61,8 @@ func (b *Inbox) decide(ctx context.Context, job sdk.Job[variables]) sdk.Outcome[
 	return w.done()
 }
 
-// errNotDone means that a decision could not be carried out as it stands: another one is needed.
-var errNotDone = errors.New("not done")
+// ErrNotDone means that a decision could not be carried out as it stands: another one is needed.
+var ErrNotDone = errors.New("not done")
 
 func (w *work) decided(d contract.InboxDecision, got string) {
 	w.record(contract.InboxEvent{What: string(d.Action), Got: got, By: d.By, Note: d.Note, ActionID: d.ActionID})
@@ -89,7 +89,7 @@ func (w *work) attach(ctx context.Context, d contract.InboxDecision) (string, er
 		return "", err
 	}
 	if len(o.Instances) == 0 {
-		return "", fmt.Errorf("%w: no subscription matches %q with correlation key %q", errNotDone, name, key)
+		return "", fmt.Errorf("%w: no subscription matches %q with correlation key %q", ErrNotDone, name, key)
 	}
 	w.s.Outcome, w.s.Instance = contract.InboxCorrelated, o.Instances[0]
 	w.metrics.settled(w.s.Outcome, w.m.Channel)
@@ -115,7 +115,7 @@ func (w *work) act(ctx context.Context, d contract.InboxDecision) (string, error
 		process = w.collect
 	}
 	if process == "" {
-		return "", fmt.Errorf("%w: this hub has no process to %s", errNotDone, d.Action)
+		return "", fmt.Errorf("%w: this hub has no process to %s", ErrNotDone, d.Action)
 	}
 	payment, now, err := w.payment(ctx)
 	if err != nil {
@@ -123,10 +123,11 @@ func (w *work) act(ctx context.Context, d contract.InboxDecision) (string, error
 	}
 	var transaction string
 	if err := json.Unmarshal(payment[contract.VarTransactionID], &transaction); err != nil {
-		return "", fmt.Errorf("%w: the message belongs to no payment that is known; attach it to one, or settle it outside and dismiss it", errNotDone)
+		return "", fmt.Errorf("%w: the message belongs to no payment that is known; attach it to one, or settle it outside and dismiss it",
+			ErrNotDone)
 	}
 	if why := now.obstacle(d.Action, w.m); why != "" {
-		return "", fmt.Errorf("%w: %s", errNotDone, why)
+		return "", fmt.Errorf("%w: %s", ErrNotDone, why)
 	}
 	if err := w.verifyWithScheme(ctx, d.Action, now, transaction); err != nil {
 		return "", err
@@ -137,7 +138,7 @@ func (w *work) act(ctx context.Context, d contract.InboxDecision) (string, error
 		}
 	}
 	if d.Action == contract.InboxCompensate {
-		if err := w.reserveLateRefund(ctx, payment); err != nil {
+		if err := w.late.Reserve(ctx, payment); err != nil {
 			return "", err
 		}
 	}
@@ -147,7 +148,7 @@ func (w *work) act(ctx context.Context, d contract.InboxDecision) (string, error
 		BodyHash: contract.SettlementHash(d.Action), ProcessID: process, Variables: input,
 	})
 	if errors.Is(err, sdk.ErrKeyReused) {
-		return "", fmt.Errorf("%w: this payment is already being settled because of another message", errNotDone)
+		return "", fmt.Errorf("%w: this payment is already being settled because of another message", ErrNotDone)
 	}
 	if err == nil {
 		err = w.followed(ctx)
@@ -174,11 +175,11 @@ func (w *work) excludeRefunds(ctx context.Context, payment map[string]json.RawMe
 	return w.reversible(ctx, payment, transaction)
 }
 
-// reversible says why the payee's credit of a payment cannot be reversed here, if it cannot: errNotDone.
+// reversible says why the payee's credit of a payment cannot be reversed here, if it cannot: ErrNotDone.
 func (w *work) reversible(ctx context.Context, payment map[string]json.RawMessage, transaction string) error {
 	var payee string
 	if err := json.Unmarshal(payment[contract.VarPayeeTenant], &payee); err != nil || payee == "" || !w.serves(payee) {
-		return fmt.Errorf("%w: the payee is at another institution, and its credit cannot be reversed here", errNotDone)
+		return fmt.Errorf("%w: the payee is at another institution, and its credit cannot be reversed here", ErrNotDone)
 	}
 	refund, now, err := w.refunds(ctx, payee, transaction)
 	switch {
@@ -187,7 +188,8 @@ func (w *work) reversible(ctx context.Context, payment map[string]json.RawMessag
 	case err != nil:
 		return err
 	case now.State != contract.Aborted:
-		return fmt.Errorf("%w: the payee's institution is already refunding the payment: refund %s is %s; try again if that fails", errNotDone, refund, now.State)
+		return fmt.Errorf("%w: the payee's institution is already refunding the payment: refund %s is %s; try again if that fails",
+			ErrNotDone, refund, now.State)
 	}
 	return nil
 }

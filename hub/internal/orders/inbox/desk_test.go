@@ -75,7 +75,7 @@ func TestWhatCanBeReversed(t *testing.T) {
 	} {
 		w := &work{Inbox: b}
 		err := w.reversible(t.Context(), map[string]json.RawMessage{contract.VarPayeeTenant: json.RawMessage(c.payee)}, c.transaction)
-		if (err == nil) != c.can || err != nil && !errors.Is(err, errNotDone) {
+		if (err == nil) != c.can || err != nil && !errors.Is(err, ErrNotDone) {
 			t.Errorf("%+v: %v", c, err)
 		}
 	}

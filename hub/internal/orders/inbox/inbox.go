@@ -66,6 +66,7 @@ type Inbox struct {
 	heeds      func(context.Context, contract.Inbound) (bool, error)
 	refunds    func(ctx context.Context, tenant, original string) (string, contract.Status, error)
 	recipients map[string]Recipient
+	late       LateResults
 	// transferQueries has the tenants that take part in a Mojaloop scheme.
 	transferQueries map[string]TransferQuery
 }
@@ -131,7 +132,7 @@ func Clock(now func() time.Time) Option { return func(b *Inbox) { b.now = now } 
 func New(engine Engine, options ...Option) *Inbox {
 	b := &Inbox{
 		engine: engine, serves: func(string) bool { return true }, now: time.Now, log: slog.New(slog.DiscardHandler),
-		actions: map[contract.InboxAction]string{}, recipients: map[string]Recipient{},
+		actions: map[contract.InboxAction]string{}, recipients: map[string]Recipient{}, late: executed{},
 		changed: func(context.Context, contract.EndedPayment, contract.Change) error { return nil },
 		heeds:   func(context.Context, contract.Inbound) (bool, error) { return true, nil },
 		refunds: func(context.Context, string, string) (string, contract.Status, error) {

@@ -9,10 +9,7 @@ import (
 
 // standing is what decides whether an action would make the books of a payment agree.
 type standing struct {
-	contract.Steps `json:"-"`
-	State          contract.State `json:"-"`
-	// Decision is an operator's last one, even if the results contradict it.
-	Decision contract.Decision `json:"-"`
+	Progress `json:"-"`
 	// Tenant is the payer's; empty when a scheme brought the transfer.
 	Tenant     string              `json:"tenantId"`
 	Terms      contract.Terms      `json:"terms"`
@@ -41,7 +38,7 @@ func (s standing) againstBooking(m contract.Inbound) string {
 		return "the payer is at another institution, and cannot be debited here"
 	case s.Decision == contract.DecideDone:
 		return "an operator has decided that the payment is done, so the payer may have been debited outside; dismiss the message"
-	case m.Facts.State != "" && !success(m.Facts.State):
+	case m.Facts.State != "" && !IsSuccess(m.Facts.State):
 		return "the message does not report a success; dismiss it"
 	case !m.Facts.Collected && s.Hold.Outcome != contract.Done && s.PayerLookup.Outcome != contract.Done:
 		return "the payer has no known account here; settle it outside and dismiss the message"

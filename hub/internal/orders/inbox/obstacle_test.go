@@ -1,4 +1,4 @@
-package inbox
+package inbox_test
 
 import (
 	"context"
@@ -9,12 +9,14 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/orders/inbox"
+	"github.com/payhub/payhub/hub/internal/phee/lateresults"
 	"github.com/payhub/payhub/internal/phee/observer"
 )
 
 // onePayment is an engine with a payment, which notes what is bound and started.
 type onePayment struct {
-	Engine
+	inbox.Engine
 	view    sdk.InstanceView
 	bound   bool
 	started string
@@ -39,10 +41,10 @@ func (e *onePayment) CreateOnce(_ context.Context, once sdk.Once) (sdk.Instance,
 }
 
 // act has an action carried out about a message of the payment.
-func (e *onePayment) act(t *testing.T, action contract.InboxAction, facts contract.Facts, more ...Option) error {
-	box := New(e, append(more, Action(contract.InboxCompensate, "booking"), Action(contract.InboxRefund, "reversal"), Collections("collection"))...)
-	w := &work{Inbox: box, m: contract.Inbound{Channel: contract.ChannelMojaloop, Facts: facts}, s: contract.InboundStatus{Instance: 7}}
-	_, err := w.act(t.Context(), contract.InboxDecision{Action: action})
+func (e *onePayment) act(t *testing.T, action contract.InboxAction, facts contract.Facts, more ...inbox.Option) error {
+	more = append(more, inbox.WrapLateResults(lateresults.Wrap), inbox.Collections("collection"),
+		inbox.Action(contract.InboxCompensate, "booking"), inbox.Action(contract.InboxRefund, "reversal"))
+	_, err := inbox.New(e, more...).Act(t.Context(), action, contract.Inbound{Channel: contract.ChannelMojaloop, Facts: facts}, 7)
 	return err
 }
 
@@ -76,7 +78,8 @@ func TestOnlyWhatMakesTheBooksAgreeIsStarted(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			e := &onePayment{view: sdk.InstanceView{Ended: !c.runs, Variables: []byte(`{"transactionId":"t-1","tenantId":"green","payeeTenantId":"blue",` + c.steps + `}`)}}
 			err := e.act(t, c.action, c.facts)
-			if e.started != c.starts || errors.Is(err, errNotDone) != (c.refusal != "") || err != nil && !strings.Contains(err.Error(), c.refusal) {
+			isRejected := errors.Is(err, inbox.ErrNotDone)
+			if e.started != c.starts || isRejected != (c.refusal != "") || err != nil && !strings.Contains(err.Error(), c.refusal) {
 				t.Errorf("started %q: %v", e.started, err)
 			}
 		})
@@ -93,7 +96,7 @@ func TestAPaymentThatAnOperatorDecidedIsNotBookedLate(t *testing.T) {
 		{Sequence: 3, Kind: record.JournalEnd},
 		{Sequence: 4, Kind: record.JournalClient, Name: observer.EntryDecision + "1", Variables: []byte(`{"decision":"done"}`)},
 	}}}
-	if err := e.act(t, contract.InboxCompensate, contract.Facts{State: "COMMITTED"}); e.started != "" || !errors.Is(err, errNotDone) {
+	if err := e.act(t, contract.InboxCompensate, contract.Facts{State: "COMMITTED"}); e.started != "" || !errors.Is(err, inbox.ErrNotDone) {
 		t.Errorf("started %q: %v", e.started, err)
 	}
 }
@@ -101,37 +104,24 @@ func TestAPaymentThatAnOperatorDecidedIsNotBookedLate(t *testing.T) {
 // A refund starts and finds its transfer COMMITTED, just after it was looked for: the payee must not be debited twice.
 func TestARefundThatOvertakesAReversal(t *testing.T) {
 	e := &onePayment{view: sdk.InstanceView{Ended: true, Variables: []byte(`{"tenantId":"blue","body":{"transferId":"t-1"},"credit":{"outcome":"done"}}`)}}
-	err := e.act(t, contract.InboxRefund, contract.Facts{}, Refunds(func(context.Context, string, string) (string, contract.Status, error) {
+	refunds := inbox.Refunds(func(context.Context, string, string) (string, contract.Status, error) {
 		if !e.bound {
 			return "", contract.Status{}, sdk.ErrNotFound
 		}
 		return "r-1", contract.Status{State: contract.Reserved}, nil
-	}))
-	if e.started != "" || !errors.Is(err, errNotDone) {
+	})
+	err := e.act(t, contract.InboxRefund, contract.Facts{}, refunds)
+	if e.started != "" || !errors.Is(err, inbox.ErrNotDone) {
 		t.Errorf("started %q: %v", e.started, err)
-	}
-}
-
-// The payee's institution knows the fulfilment of its quote, also when the payer had too little.
-func TestNoPolicyBelievesTheSuccessOfWhatWasNeverSent(t *testing.T) {
-	success := contract.Inbound{Name: contract.MessageTransfers, Variables: []byte(`{"answer":{"condition":"C1"}}`)}
-	for _, hold := range []contract.Outcome{contract.Done, contract.Rejected, ""} {
-		payment := standing{Steps: contract.Steps{Hold: contract.Result{Outcome: hold}}, Terms: contract.Terms{Condition: "C1"}}
-		if why := payment.unproven(success); (why == "") != (hold == contract.Done) {
-			t.Errorf("hold %q: %q", hold, why)
-		}
-		payment.Credit = contract.Result{Outcome: contract.Rejected, Source: contract.SourceScheme}
-		if payment.unproven(success) == "" {
-			t.Errorf("hold %q: it is believed against the scheme", hold)
-		}
 	}
 }
 
 // The scheme's error came while the credit was held up, and its transfer led to no instance yet.
 func TestAnOrphanFindsItsPaymentLater(t *testing.T) {
 	e := &onePayment{view: sdk.InstanceView{Instance: sdk.Instance{Key: 7}, Ended: true, Variables: []byte(`{"tenantId":"blue","incomingTransferId":"t-1"}`)}}
-	w := &work{Inbox: New(e, Action(contract.InboxRefund, "reversal")), m: contract.Inbound{Channel: contract.ChannelMojaloop, Aliases: []contract.Alias{{Key: "t-1"}}}}
-	if _, err := w.act(t.Context(), contract.InboxDecision{Action: contract.InboxRefund}); err != nil || e.started != "reversal" || w.s.After != 7 {
-		t.Errorf("started %q, about %d: %v", e.started, w.s.After, err)
+	box := inbox.New(e, inbox.WrapLateResults(lateresults.Wrap), inbox.Action(contract.InboxRefund, "reversal"))
+	m := contract.Inbound{Channel: contract.ChannelMojaloop, Aliases: []contract.Alias{{Key: "t-1"}}}
+	if s, err := box.Act(t.Context(), contract.InboxRefund, m, 0); err != nil || e.started != "reversal" || s.After != 7 {
+		t.Errorf("started %q, about %d: %v", e.started, s.After, err)
 	}
 }

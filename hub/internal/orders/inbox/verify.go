@@ -25,7 +25,7 @@ const (
 	queryPoll    = 50 * time.Millisecond
 )
 
-// verifyWithScheme queries the switch before an action moves the money of a Mojaloop transfer, and returns errNotDone unless the response
+// verifyWithScheme queries the switch before an action moves the money of a Mojaloop transfer, and returns ErrNotDone unless the response
 // supports the action. The message is no proof: an error such as 3106 also comes for a transfer that is committed.
 func (w *work) verifyWithScheme(ctx context.Context, action contract.InboxAction, s standing, transferID string) error {
 	query := w.transferQueries[w.m.Tenant]
@@ -50,7 +50,7 @@ func (w *work) verifyWithScheme(ctx context.Context, action contract.InboxAction
 	} else if response, err = w.awaitResponse(limited, key); err != nil {
 		return err
 	}
-	committed, aborted := success(response.Facts.State), reportsAbort(response)
+	committed, aborted := IsSuccess(response.Facts.State), ReportsAbort(response)
 	switch {
 	case committed:
 		finding = "the scheme has committed the transfer"
@@ -60,16 +60,16 @@ func (w *work) verifyWithScheme(ctx context.Context, action contract.InboxAction
 		finding = "the scheme responded to a query with " + response.Facts.State
 	}
 	w.note("queried the scheme", finding)
-	fulfilled := w.m.Channel == contract.ChannelMojaloop && success(w.m.Facts.State) && s.unproven(w.m) == ""
+	fulfilled := w.m.Channel == contract.ChannelMojaloop && IsSuccess(w.m.Facts.State) && s.unproven(w.m) == ""
 	switch {
 	case action == contract.InboxRefund && aborted:
 		return nil
 	case action == contract.InboxCompensate && (committed || fulfilled && !aborted):
 		return nil
 	case committed || aborted:
-		return fmt.Errorf("%w: %s (%s)", errNotDone, finding, transferID)
+		return fmt.Errorf("%w: %s (%s)", ErrNotDone, finding, transferID)
 	}
-	return fmt.Errorf("%w: %s, so the outcome of transfer %s is unknown; try again later", errNotDone, finding, transferID)
+	return fmt.Errorf("%w: %s, so the outcome of transfer %s is unknown; try again later", ErrNotDone, finding, transferID)
 }
 
 // beginQuery records a query under a new key, so that only a message that arrives from now on counts as its response.
@@ -152,7 +152,7 @@ func (w *work) respondToQuery(ctx context.Context) (consumed bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	if !success(w.m.Facts.State) || success(queued.Message.Facts.State) {
+	if !IsSuccess(w.m.Facts.State) || IsSuccess(queued.Message.Facts.State) {
 		w.s.Of = last.Key
 		return true, nil
 	}

@@ -13,7 +13,7 @@ import (
 // after its TTL. Between the end and the next poll, status reads find a success by its pending key. It returns nil if there is
 // nothing to watch.
 func (w *work) watch(ctx context.Context) sdk.Outcome[answer] {
-	if !success(w.m.Facts.State) && !w.aborts() || w.s.Unpublished || w.left() <= 0 {
+	if !IsSuccess(w.m.Facts.State) && !ReportsAbort(w.m) || w.s.Unpublished || w.left() <= 0 {
 		return nil
 	}
 	owner, err := w.whose(ctx)
@@ -33,7 +33,7 @@ func (w *work) watch(ctx context.Context) sdk.Outcome[answer] {
 
 // markPending links a buffered success to its payment.
 func (w *work) markPending(ctx context.Context) error {
-	if !success(w.m.Facts.State) {
+	if !IsSuccess(w.m.Facts.State) {
 		return nil
 	}
 	payment, err := w.paymentOf(ctx, w.s.Instance)
@@ -47,10 +47,8 @@ func (w *work) markPending(ctx context.Context) error {
 	return err
 }
 
-// aborts reports whether the message is a Mojaloop scheme's final word that a transfer did not take place.
-func (w *work) aborts() bool { return reportsAbort(w.m) }
-
-func reportsAbort(m contract.Inbound) bool {
+// ReportsAbort reports whether a message is a Mojaloop scheme's final word that a transfer did not take place.
+func ReportsAbort(m contract.Inbound) bool {
 	key, final := m.UnclaimedKey()
 	return final && key == contract.AbortedKey(m.Aliases[0].Key)
 }

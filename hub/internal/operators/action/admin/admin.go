@@ -7,6 +7,7 @@ import (
 	v1 "github.com/payhub/payhub/hub/internal/clients/v1"
 	"github.com/payhub/payhub/hub/internal/clients/webhook"
 	"github.com/payhub/payhub/hub/internal/operators/action"
+	"github.com/payhub/payhub/hub/internal/operators/recovery"
 	"github.com/payhub/payhub/hub/internal/records/apikeys"
 	"github.com/payhub/payhub/internal/auth/guard"
 	"github.com/payhub/payhub/internal/ops"
@@ -26,6 +27,7 @@ type Kinds struct {
 	// follows from a setting, and is no part of an action, because it may have a password.
 	Client        *sdk.Client
 	PreviousStore string
+	WrapRecoverer recovery.Wrapper
 	// FileKeys returns the entries of the node's key file. It is nil on a node that accepts no API keys.
 	FileKeys func() []guard.Key
 	// Keys has the issued keys.

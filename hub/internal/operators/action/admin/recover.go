@@ -83,7 +83,7 @@ func (k *Kinds) recover(ctx context.Context, a contract.OperatorAction) (contrac
 	if err != nil {
 		return contract.ActionItem{}, err
 	}
-	report, err := recovery.Run(ctx, k.Client, old, a.Since)
+	report, err := recovery.Run(ctx, k.Client, old, a.Since, k.WrapRecoverer)
 	if err != nil {
 		return contract.ActionItem{}, err
 	}

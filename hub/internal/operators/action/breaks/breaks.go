@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/books/dayclose"
 	"github.com/payhub/payhub/hub/internal/books/reconcile"
@@ -36,6 +37,8 @@ type ExceptionQueue interface {
 	// Decide executes a decision once for each ActionID. It returns the result, and whether that has settled the message. The error is
 	// [sdk.ErrNotFound] if no message with this key is in the queue.
 	Decide(ctx context.Context, key string, d contract.InboxDecision) (got string, settled bool, err error)
+	// Obstacle returns why a message cannot be compensated or refunded, or "".
+	Obstacle(action contract.InboxAction, m contract.Inbound, payment sdk.InstanceView) string
 }
 
 // All returns the declarations.

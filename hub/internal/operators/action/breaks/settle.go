@@ -8,7 +8,6 @@ import (
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/operators/action"
-	"github.com/payhub/payhub/hub/internal/orders/inbox"
 	"github.com/payhub/payhub/hub/internal/records/refund"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/ops"
@@ -54,7 +53,7 @@ func (k *Kinds) settlementInputs(ctx context.Context, r Settlement) ([]string, e
 	switch {
 	case r.How == contract.InboxAttach && r.Attach.Target == "":
 		return []string{"target"}, nil
-	case r.Message == "", r.How != contract.InboxCompensate && r.How != contract.InboxRefund:
+	case r.Message == "", k.Exceptions == nil, r.How != contract.InboxCompensate && r.How != contract.InboxRefund:
 		return nil, nil
 	}
 	m, err := k.Store.InboundMessage(ctx, r.Message)
@@ -68,7 +67,7 @@ func (k *Kinds) settlementInputs(ctx context.Context, r Settlement) ([]string, e
 	if err != nil {
 		return nil, err
 	}
-	if obstacle := inbox.Obstacle(r.How, *m.Message, view); obstacle != "" {
+	if obstacle := k.Exceptions.Obstacle(r.How, *m.Message, view); obstacle != "" {
 		return nil, action.Conflict("see payhub inbox show", "%s", obstacle)
 	}
 	return nil, nil

@@ -125,7 +125,7 @@ func (k *Kinds) cancellationEffect(ctx context.Context, a contract.OperatorActio
 	switch t, err := payments.OfInstance(ctx, k.Store, key); {
 	case err != nil:
 		return general, nil
-	case t.Payment != nil:
+	case t.Payment.CheckAdjustable() == nil:
 		return action.Describe("the flow is stopped, and no money is lost; %s", cancelledWithLegs), nil
 	}
 	return action.Describe("the flow is stopped; %s", cancelledReleased), nil

@@ -78,12 +78,12 @@ func (m tokenMove) effect() action.Effect {
 		e.Warn(contract.EffectWarning{Code: "steps-run-again", Reference: steps},
 			"; %s may run again: check first that its worker derives an idempotency key from the payment", steps)
 	}
-	hasLegs := slices.ContainsFunc(m.graph.steps, isMoneyTask)
-	if hasLegs {
+	hasMoneyTasks := slices.ContainsFunc(m.graph.steps, isMoneyTask)
+	if hasMoneyTasks {
 		e.Sentence += "; each leg is executed at most once, an operation that is under way continues, and the settlement completes or " +
 			"unwinds what the flow leaves open"
 	}
-	if len(keyed)+len(others) == 0 && !hasLegs {
+	if len(keyed)+len(others) == 0 && !hasMoneyTasks {
 		e.Sentence += "; no step that moves money runs again"
 	}
 	left, _ := m.graph.step(m.from)

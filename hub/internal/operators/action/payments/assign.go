@@ -127,7 +127,7 @@ func (k *Kinds) storedAssignment(ctx context.Context, a contract.OperatorAction)
 func (k *Kinds) checkAssignment(d drawn) error {
 	planned, err := d.funds.plan(lineage.Request{Kind: lineage.Assignment, Leg: d.leg.ID, Amount: d.amount})
 	if err == nil && planned.Leg != "" { // It is stored as a correction.
-		return k.checkHasLegs(d.transfer)
+		return k.checkAdjustable(d.transfer)
 	}
 	return err
 }

@@ -8,7 +8,6 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/operators/action"
 	"github.com/payhub/payhub/internal/auth"
-	"github.com/payhub/payhub/internal/payment/journal"
 )
 
 // Decision is the request of [Kinds.Decide].
@@ -56,15 +55,8 @@ func (k *Kinds) planDecision(ctx context.Context, _ action.Caller, d Decision) (
 		return plan, err
 	}
 	plan = action.Plan{Reason: d.Reason, Targets: []contract.ActionTarget{{TransactionID: t.TransactionID, Instance: t.InstanceKey}}}
-	switch p := journal.WithLegs(view); {
-	case d.Revise:
-		plan.Approval = true
-		plan.Details, err = planRevision(p, d)
-	case p != nil:
-		plan.Details, err = planLegs(p, d)
-	default:
-		plan.Details, err = planWithoutLegs(t, view, d)
-	}
+	plan.Approval = d.Revise
+	plan.Details, err = k.decider().Plan(ctx, t, subjectOf(view), d)
 	return plan, err
 }
 
@@ -86,13 +78,7 @@ func (k *Kinds) decisionEffect(ctx context.Context, a contract.OperatorAction) (
 	if err != nil {
 		return action.Effect{}, err
 	}
-	if isRevision(a) {
-		return k.revisionEffect(a, journal.WithLegs(view))
-	}
-	if p := journal.WithLegs(view); p != nil {
-		return k.effectOnLegs(ctx, a, p, k.hasIncident(ctx, view.Key))
-	}
-	return effectWithoutLegs(a, view), nil
+	return k.decider().Effect(ctx, a, subjectOf(view))
 }
 
 // hasIncident returns false if the store cannot tell, because a decision must be possible while the store is down.
@@ -111,14 +97,5 @@ func (k *Kinds) decide(ctx context.Context, a contract.OperatorAction, t contrac
 	if err != nil {
 		return contract.ActionItem{}, err
 	}
-	if isRevision(a) {
-		return k.revise(ctx, a, view)
-	}
-	if p := journal.WithLegs(view); p != nil {
-		return k.decideLegs(ctx, a, view, p)
-	}
-	if isAboutEndedFlow(a, view) {
-		return k.decideEnded(ctx, a, view)
-	}
-	return k.publishDecision(ctx, a, t)
+	return k.decider().Record(ctx, a, subjectOf(view))
 }

@@ -41,7 +41,7 @@ func decidedOperation(p *payment.Payment, decision contract.Decision, name contr
 	case o == p.Contradiction() && decision != contract.DecideDone:
 		return nil, action.Conflict("decide done", "the payment cannot be undone: %s", o.Reason).Coded("only-done")
 	case decision == contract.DecideResend && !payment.MayResend(o):
-		return nil, errNoResend
+		return nil, ErrNoResend
 	}
 	return o, nil
 }
@@ -177,7 +177,8 @@ func lacksReceipt(p *payment.Payment, o *payment.Operation) bool {
 	return o.Kind == payment.Collect && p.Terms.Received == "" && len(p.Claims) == 0
 }
 
-var errNoResend = action.Conflict("decide done, rejected or retry",
+// ErrNoResend rejects the decision resend for any other operation.
+var ErrNoResend = action.Conflict("decide done, rejected or retry",
 	"resend is only for a credit in doubt at a credit-only account system")
 
 // effectsWithoutQuery say what a decision does at a credit-only account system.

@@ -9,26 +9,25 @@ import (
 	"github.com/payhub/payhub/hub/internal/execution/places"
 	"github.com/payhub/payhub/hub/internal/operators/action"
 	"github.com/payhub/payhub/internal/payment"
-	"github.com/payhub/payhub/internal/payment/journal"
 )
 
-// isRevision reports whether a decision overturns the outcome of a final payment. From is then the state of that payment.
-func isRevision(a contract.OperatorAction) bool { return a.From != "" }
+// IsRevision reports whether a decision overturns the outcome of a final payment. From is then the state of that payment.
+func IsRevision(a contract.OperatorAction) bool { return a.From != "" }
 
-// revised returns the operation that a revision overturns. p may be nil, and name may be empty.
+// ErrNotRevisable rejects the revision of a payment that has no operation which a decision can overturn.
+var ErrNotRevisable = action.Conflict("correct the payment, or report its return",
+	"only a rejection at a rail can be revised, or a success that an operator has decided and from which nothing has followed")
+
+// revised returns the operation that a revision overturns. name may be empty.
 func revised(p *payment.Payment, decision contract.Decision, name contract.Operation) (*payment.Operation, error) {
-	if p != nil {
-		o := payment.Revisable(p, decision)
-		if o != nil && o.Kind == payment.Collect && decision == contract.DecideRejected {
-			return nil, action.Conflict("report its return, which opens a receivable for what is spent",
-				"a collection cannot be revised to rejected, because its payee may have spent the money")
-		}
-		if o != nil && (name == "" || name == OperationName(p, o)) {
-			return o, nil
-		}
+	switch o := payment.Revisable(p, decision); {
+	case o != nil && o.Kind == payment.Collect && decision == contract.DecideRejected:
+		return nil, action.Conflict("report its return, which opens a receivable for what is spent",
+			"a collection cannot be revised to rejected, because its payee may have spent the money")
+	case o != nil && (name == "" || name == OperationName(p, o)):
+		return o, nil
 	}
-	return nil, action.Conflict("correct the payment, or report its return",
-		"only a rejection at a rail can be revised, or a success that an operator has decided and from which nothing has followed")
+	return nil, ErrNotRevisable
 }
 
 func planRevision(p *payment.Payment, d Decision) (details contract.ActionDetails, err error) {
@@ -58,13 +57,14 @@ func (k *Kinds) revisionEffect(a contract.OperatorAction, p *payment.Payment) (a
 	return e, nil
 }
 
-func (k *Kinds) revise(ctx context.Context, a contract.OperatorAction, view sdk.InstanceView) (contract.ActionItem, error) {
+func (k *Kinds) revise(ctx context.Context, a contract.OperatorAction, s Subject) (contract.ActionItem, error) {
+	view, p := s.View, s.Payment
 	name := payment.SignalDecision + a.ID
 	recorded := action.Succeeded("the decision %s is in the payment's journal", a.Decision).Stating(contract.Fact{Code: "decision-recorded"})
 	if slices.ContainsFunc(view.Journal, func(e sdk.JournalEntry) bool { return e.Name == name }) { // An earlier delivery appended it.
-		return recorded, places.EndOverturnedFlow(ctx, k.Engine, journal.WithLegs, view.Key)
+		return recorded, places.EndOverturnedFlow(ctx, k.Engine, view.Key)
 	}
-	o, err := revised(journal.WithLegs(view), a.Decision, a.Operation)
+	o, err := revised(p, a.Decision, a.Operation)
 	if err != nil || !a.Approval {
 		return action.Failed("the payment has changed since the request, or the action has no approval"), nil
 	}
@@ -76,5 +76,5 @@ func (k *Kinds) revise(ctx context.Context, a contract.OperatorAction, view sdk.
 	if err != nil {
 		return recorded, err
 	}
-	return recorded, places.EndOverturnedFlow(ctx, k.Engine, journal.WithLegs, view.Key)
+	return recorded, places.EndOverturnedFlow(ctx, k.Engine, view.Key)
 }

@@ -74,7 +74,7 @@ func (k *Kinds) planDifference(ctx context.Context, r Correction) (plan action.P
 	}
 	t, err := OfInstance(ctx, k.Store, found.Break.InstanceKey)
 	if err == nil {
-		err = k.checkHasLegs(t)
+		err = k.checkAdjustable(t)
 	}
 	if err != nil {
 		return plan, err

@@ -17,7 +17,7 @@ func (k *Kinds) rootOf(ctx context.Context, t ops.Transfer) (ops.Transfer, error
 		// Both sides of a scheme's transfer may be on this hub, under one id.
 		isOfTenant := func(l payment.Leg) bool { return l.Tenant == t.Payment.Terms.Owner() }
 		i := slices.IndexFunc(found, func(parent ops.Transfer) bool {
-			return parent.Payment != nil && slices.ContainsFunc(parent.Payment.Legs, isOfTenant)
+			return parent.Payment.CheckAdjustable() == nil && slices.ContainsFunc(parent.Payment.Legs, isOfTenant)
 		})
 		if i < 0 {
 			return t, err
@@ -30,7 +30,7 @@ func (k *Kinds) rootOf(ctx context.Context, t ops.Transfer) (ops.Transfer, error
 // hasRoot reports whether the money of the payment with an id has come from a root.
 func (k *Kinds) hasRoot(ctx context.Context, id string, root ops.Transfer) (bool, error) {
 	t, err := Find(ctx, k.Store, id)
-	if err != nil || t.Payment == nil {
+	if err != nil || t.Payment.CheckAdjustable() != nil {
 		return false, err
 	}
 	t, err = k.rootOf(ctx, t)

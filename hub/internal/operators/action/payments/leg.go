@@ -49,7 +49,7 @@ type drawn struct {
 
 // Whereabouts says where the money of a payment is now.
 func (k *Kinds) Whereabouts(ctx context.Context, t ops.Transfer) (lineage.Whereabouts, error) {
-	if err := k.checkHasLegs(t); err != nil {
+	if err := k.checkAdjustable(t); err != nil {
 		return lineage.Whereabouts{}, err
 	}
 	l, err := k.lineageFromRoot(ctx, t)
@@ -74,12 +74,17 @@ func (k *Kinds) Whereabouts(ctx context.Context, t ops.Transfer) (lineage.Wherea
 	return w, nil
 }
 
-func (k *Kinds) checkHasLegs(t ops.Transfer) error {
+func (k *Kinds) checkAdjustable(t ops.Transfer) error {
 	if k.Intake == nil {
 		return errNoTenants
 	}
-	if t.Payment == nil || t.Payment.Inferred != nil {
-		return action.Conflict("refund it, or make a new payment", "the payment has run a flow without legs").Coded("old-flow")
+	return rejectUnadjustable(t.Payment)
+}
+
+// rejectUnadjustable returns the model's rejection as an action's error. p may be nil.
+func rejectUnadjustable(p *payment.Payment) error {
+	if rejection := p.CheckAdjustable(); rejection != nil {
+		return action.Conflict("refund it, or make a new payment", "%s", rejection.Reason).Coded("old-flow")
 	}
 	return nil
 }
@@ -89,7 +94,7 @@ func (k *Kinds) findDrawn(ctx context.Context, r LegOrder, defaultLeg func(*line
 	if d.transfer, err = Find(ctx, k.Store, r.Payment); err != nil {
 		return d, err
 	}
-	if err := k.checkHasLegs(d.transfer); err != nil {
+	if err := k.checkAdjustable(d.transfer); err != nil {
 		return d, err
 	}
 	if r.ByHand {

@@ -33,6 +33,8 @@ type Kinds struct {
 	Systems func(tenant string) (ams.System, bool)
 	// Places has the account systems and rails of this node.
 	Places *places.Directory
+	// WrapDecider may be nil.
+	WrapDecider Wrapper
 }
 
 var errNoTenants = action.Unsupported("configure hub.tenants", "this node serves no tenants")

@@ -56,7 +56,7 @@ func (k *Kinds) planRefund(ctx context.Context, _ action.Caller, r RefundOrder) 
 		if err != nil {
 			return action.Plan{}, err
 		}
-		if k.checkHasLegs(t) == nil {
+		if k.checkAdjustable(t) == nil {
 			from, err := k.toRefund(ctx, t, r.Holder)
 			if err != nil {
 				return action.Plan{}, err

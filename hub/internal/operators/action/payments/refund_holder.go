@@ -43,7 +43,7 @@ func (h holding) refund() lineage.Request {
 func (k *Kinds) MostRefundable(ctx context.Context, t ops.Transfer) (money.Amount, error) {
 	h, err := k.toRefund(ctx, t, "")
 	if err == nil && h.isElsewhere(h.ID()) {
-		err = k.checkHasLegs(t)
+		err = k.checkAdjustable(t)
 	}
 	if _, isRejected := errors.AsType[*action.Error](err); isRejected {
 		return money.Amount{}, nil
@@ -70,7 +70,7 @@ func (k *Kinds) planFromHolder(ctx context.Context, h holding, r RefundOrder) (a
 	return action.Plan{
 		Reason: cmp.Or(r.Reason, r.Comment), Targets: []contract.ActionTarget{target}, Approval: true,
 		Details: contract.ActionDetails{Amount: cmp.Or(r.Amount, new(payment.Wire(most))), Reference: wanted.Holder, From: wanted.Leg},
-	}, k.checkHasLegs(root)
+	}, k.checkAdjustable(root)
 }
 
 // startRefund starts the refund of an action, or finds it, and returns its id.

@@ -18,7 +18,7 @@ const decideRelink contract.Decision = "relink"
 
 // relinkEffect shows both halves of a [payment.Relink], and any row that has paid the other payment again.
 func (k *Kinds) relinkEffect(ctx context.Context, t ops.Transfer, r payment.Return) (action.Effect, error) {
-	if err := k.checkHasLegs(t); err != nil {
+	if err := k.checkAdjustable(t); err != nil {
 		return action.Effect{}, err
 	}
 	p := t.Payment

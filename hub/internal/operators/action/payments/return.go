@@ -284,9 +284,7 @@ func (k *Kinds) ReportReturn(
 	// The report is stored, so a failed read only leaves its booking unknown here.
 	_ = action.Poll(ctx, paymentTimeout, func(ctx context.Context) (bool, error) {
 		view, err := k.Engine.LookupInstance(ctx, t.Instance)
-		if p := journal.WithLegs(view); p != nil {
-			report = *cmp.Or(payment.FindReturn(p, report), &report)
-		}
+		report = *cmp.Or(payment.FindReturn(journal.Read(view), report), &report)
 		return report.State != "", err
 	})
 	return describeBooking(report.Booking), nil

@@ -100,7 +100,7 @@ func (k *Kinds) planRedo(ctx context.Context, undoing *payment.Payment, reason s
 
 // toUndo returns the booking of a return with its lineage, if an operator can undo it now.
 func (k *Kinds) toUndo(ctx context.Context, t ops.Transfer) (wrong refund.WrongBooking, l *lineage.Lineage, err error) {
-	if err := k.checkHasLegs(t); err != nil {
+	if err := k.checkAdjustable(t); err != nil {
 		return wrong, nil, err
 	}
 	if wrong, err = k.Intake.Refunds().ToUndo(ctx, t.Payment); err != nil {

@@ -1,4 +1,4 @@
-package guard
+package notes
 
 import (
 	"context"
@@ -7,50 +7,37 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/payhub/payhub/adapters/ams/guard"
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/phee/observer"
 )
 
-// Engine is what notes need of the engine; *sdk.Client is one.
-type Engine interface {
-	CreateOnce(ctx context.Context, once sdk.Once) (sdk.Instance, bool, error)
-	Lookup(ctx context.Context, key sdk.OnceKey) (sdk.InstanceView, error)
-}
-
-// NoteProcess is the process that a note is an instance of: it starts and ends.
-const NoteProcess = "account-note"
-
-// apiNote is the namespace of notes among idempotency keys.
-const apiNote = "ams.note"
-
-// engineNotes are notes in the engine's log.
-type engineNotes struct {
-	engine Engine
+// instanceNotes are notes in the engine's log.
+type instanceNotes struct {
+	engine *sdk.Client
 	tenant string
 }
 
-// EngineNotes keeps the notes of one tenant's account system in the engine's log, as ended instances of NoteProcess under an
+// InInstances keeps the notes of one tenant's account system in the engine's log, as ended instances of flows.AccountNote under an
 // idempotency key each. The log decides who wrote first, across gateways, workers and restarts. They are kept for as long as
 // idempotency keys are (engine.idempotency.retention), which must be longer than anybody repeats an operation. A plain Zeebe
 // has no such keys: every note then fails with sdk.ErrNotSupported, and nothing is sent.
-func EngineNotes(engine Engine, tenant string) Notes {
-	return engineNotes{engine: engine, tenant: tenant}
+func InInstances(engine *sdk.Client, tenant string) guard.Notes {
+	return instanceNotes{engine: engine, tenant: tenant}
 }
 
-// note is what an instance of NoteProcess holds.
-type note struct {
-	Note string `json:"note"`
-}
-
-func (n engineNotes) key(name string) sdk.OnceKey {
+func (n instanceNotes) key(name string) sdk.OnceKey {
 	return sdk.OnceKey{Tenant: n.tenant, API: apiNote, Key: name}
 }
 
 // Once writes a register unless it has been written.
-func (n engineNotes) Once(ctx context.Context, name string, value []byte) (there []byte, written bool, err error) {
+func (n instanceNotes) Once(ctx context.Context, name string, value []byte) (there []byte, written bool, err error) {
 	hash := sha256.Sum256(value)
-	_, created, err := n.engine.CreateOnce(ctx, sdk.Once{OnceKey: n.key(name), BodyHash: hash[:], ProcessID: NoteProcess, Variables: note{Note: string(value)}})
+	_, created, err := n.engine.CreateOnce(ctx, sdk.Once{
+		OnceKey: n.key(name), BodyHash: hash[:], ProcessID: flows.AccountNote, Variables: note{Note: string(value)},
+	})
 	switch {
 	case err == nil:
 		return value, created, nil
@@ -65,7 +52,7 @@ func (n engineNotes) Once(ctx context.Context, name string, value []byte) (there
 }
 
 // Read reads a register.
-func (n engineNotes) Read(ctx context.Context, name string) ([]byte, error) {
+func (n instanceNotes) Read(ctx context.Context, name string) ([]byte, error) {
 	view, err := n.engine.Lookup(ctx, n.key(name))
 	if errors.Is(err, sdk.ErrNotFound) {
 		return nil, nil

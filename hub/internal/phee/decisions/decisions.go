@@ -1,4 +1,6 @@
-package payments
+// Package decisions records an operator's decision about a payment without legs. A running flow gets it as a message, and one that has
+// ended gets it in its journal.
+package decisions
 
 import (
 	"cmp"
@@ -10,22 +12,63 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/operators/action"
+	"github.com/payhub/payhub/hub/internal/operators/action/payments"
 	"github.com/payhub/payhub/hub/internal/orders/batch"
 	"github.com/payhub/payhub/internal/callback"
 	"github.com/payhub/payhub/internal/ops"
-	"github.com/payhub/payhub/internal/payment/journal"
 	"github.com/payhub/payhub/internal/phee/current"
 	"github.com/payhub/payhub/internal/phee/observer"
 )
 
-// planWithoutLegs checks a decision about a payment of a released flow.
-func planWithoutLegs(t ops.Transfer, view sdk.InstanceView, d Decision) (details contract.ActionDetails, err error) {
+// Wrap is a [payments.Wrapper].
+func Wrap(next payments.Decider, k *payments.Kinds) payments.Decider {
+	return decider{next: next, engine: k.Engine}
+}
+
+type decider struct {
+	next   payments.Decider
+	engine action.Engine
+}
+
+func (k decider) Plan(ctx context.Context, t ops.Transfer, s payments.Subject, d payments.Decision) (contract.ActionDetails, error) {
+	switch {
+	case s.Payment.Inferred == nil:
+		return k.next.Plan(ctx, t, s, d)
+	case d.Revise:
+		return contract.ActionDetails{}, payments.ErrNotRevisable
+	}
+	return plan(t, s.View, s.Payment.Status(), d)
+}
+
+func (k decider) Effect(ctx context.Context, a contract.OperatorAction, s payments.Subject) (action.Effect, error) {
+	switch {
+	case s.Payment.Inferred == nil:
+		return k.next.Effect(ctx, a, s)
+	case payments.IsRevision(a):
+		return action.Effect{}, payments.ErrNotRevisable
+	}
+	return effect(a, s.View), nil
+}
+
+func (k decider) Record(ctx context.Context, a contract.OperatorAction, s payments.Subject) (contract.ActionItem, error) {
+	switch {
+	case s.Payment.Inferred == nil:
+		return k.next.Record(ctx, a, s)
+	case payments.IsRevision(a):
+		return contract.ActionItem{}, payments.ErrNotRevisable
+	case isAboutEndedFlow(a, s.View):
+		return k.decideEnded(ctx, a, s.View)
+	}
+	return k.publishDecision(ctx, a, a.Targets[0])
+}
+
+// plan checks a decision. now is the payment's status by its own flow.
+func plan(t ops.Transfer, view sdk.InstanceView, now contract.Status, d payments.Decision) (details contract.ActionDetails, err error) {
 	const onlyInDoubt = "only a payment that is IN_DOUBT needs a decision"
-	now := journal.Read(view).Status()
 	details = contract.ActionDetails{Decision: d.Decision, Reference: d.Reference}
 	switch {
 	case d.Decision == contract.DecideResend:
-		return details, errNoResend
+		return details, payments.ErrNoResend
 	case d.Operation != "" && !slices.Contains(contract.Operations(), d.Operation):
 		return details, action.Invalid("operation must be one of %v", contract.Operations())
 	case t.Late != nil && t.State != string(contract.InDoubt):
@@ -51,12 +94,12 @@ func planWithoutLegs(t ops.Transfer, view sdk.InstanceView, d Decision) (details
 	return details, nil
 }
 
-// isAboutEndedFlow relies on the rule that, of a released flow, only a decision about an ended payment names no operation.
+// isAboutEndedFlow relies on the rule that only a decision about an ended payment names no operation.
 func isAboutEndedFlow(a contract.OperatorAction, view sdk.InstanceView) bool {
 	return a.Operation == "" && view.Ended
 }
 
-func effectWithoutLegs(a contract.OperatorAction, view sdk.InstanceView) action.Effect {
+func effect(a contract.OperatorAction, view sdk.InstanceView) action.Effect {
 	switch {
 	case a.Variables != nil:
 		return action.Describe("the flow continues with the variables")
@@ -83,7 +126,7 @@ var endedEffect = map[contract.Decision]string{
 }
 
 // decideEnded writes a decision into the journal of a payment whose flow has ended, and wakes the check of its hold if one waits.
-func (k *Kinds) decideEnded(
+func (k decider) decideEnded(
 	ctx context.Context, a contract.OperatorAction, view sdk.InstanceView,
 ) (contract.ActionItem, error) {
 	p := observer.Of(view)
@@ -93,24 +136,24 @@ func (k *Kinds) decideEnded(
 	terms := p.Terms
 	decision := contract.OperatorDecision{Decision: a.Decision, Reference: a.Reference, Reason: a.Reason, By: a.By}
 	if decision.Decision != contract.DecideRetry {
-		_, _, err := k.Engine.AppendJournal(ctx,
+		_, _, err := k.engine.AppendJournal(ctx,
 			sdk.Append{Instance: view.Key, Name: observer.EntryDecision + a.ID, Variables: decision, Unique: true})
 		if err == nil {
-			err = current.Record(ctx, k.Engine, view.Key)
+			err = current.Record(ctx, k.engine, view.Key)
 		}
 		ended := contract.EndedPayment{TransactionID: terms.TransactionID, Tenant: terms.Tenant, PayeeTenant: terms.PayeeTenant, CorrelationID: terms.CorrelationID}
 		if err == nil {
-			err = batch.RecordChange(ctx, k.Engine, ended)
+			err = batch.RecordChange(ctx, k.engine, ended)
 		}
 		if err == nil {
-			err = callback.Again(ctx, k.Engine, ended, contract.ChangeDecision)
+			err = callback.Again(ctx, k.engine, ended, contract.ChangeDecision)
 		}
 		if err != nil {
 			return contract.ActionItem{}, err
 		}
 	}
 	decision.Decision = contract.DecideRetry // the check reads the decision from the journal
-	_, err := k.Engine.PublishRemembered(ctx, sdk.Message{
+	_, err := k.engine.PublishRemembered(ctx, sdk.Message{
 		Name: contract.MessageOperatorDecision, CorrelationKey: contract.Key(terms.TransactionID, contract.OpRelease), ID: a.ID,
 		Variables: contract.OperatorMessage{Operator: decision},
 	}, decisionMemory)
@@ -132,7 +175,7 @@ var recoveries = map[contract.Decision]map[string]any{
 }
 
 // publishDecision gives a decision to a flow that waits for it: one of our own, or one of Payment Hub EE, which may want variables.
-func (k *Kinds) publishDecision(
+func (k decider) publishDecision(
 	ctx context.Context, a contract.OperatorAction, t contract.ActionTarget,
 ) (item contract.ActionItem, err error) {
 	messages := []sdk.Message{
@@ -152,7 +195,7 @@ func (k *Kinds) publishDecision(
 	item = action.Gone(action.Failed("the payment is not waiting for a decision"))
 	err = action.Poll(ctx, decisionTime, func(ctx context.Context) (bool, error) {
 		for _, m := range messages {
-			o, err := k.Engine.PublishRemembered(ctx, m, decisionMemory)
+			o, err := k.engine.PublishRemembered(ctx, m, decisionMemory)
 			if err != nil {
 				return false, err
 			}

@@ -1,4 +1,4 @@
-package inbox
+package lateresults
 
 import (
 	"context"
@@ -8,20 +8,21 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/orders/inbox"
 	"github.com/payhub/payhub/internal/payment/entry"
 	"github.com/payhub/payhub/internal/phee/current"
 	"github.com/payhub/payhub/internal/phee/observer"
 )
 
-// reserveLateRefund keeps a refund that succeeded late from being booked if others have given the payment back meanwhile. It does
+// Reserve keeps a refund that succeeded late from being booked if others have given the payment back meanwhile. It does
 // nothing for a payment that is no refund.
-func (w *work) reserveLateRefund(ctx context.Context, variables map[string]json.RawMessage) error {
+func (j judge) Reserve(ctx context.Context, variables map[string]json.RawMessage) error {
 	text, err := json.Marshal(variables)
 	terms := observer.FromVariables(text, true).Terms
 	if err != nil || terms.RefundOf == "" {
 		return err
 	}
-	request, err := w.engine.Lookup(ctx, sdk.OnceKey{Tenant: terms.Tenant, API: entry.APIRefund, Key: terms.CorrelationID})
+	request, err := j.engine.Lookup(ctx, sdk.OnceKey{Tenant: terms.Tenant, API: entry.APIRefund, Key: terms.CorrelationID})
 	var asked struct {
 		Original string `json:"originalTransactionId"`
 	}
@@ -33,13 +34,14 @@ func (w *work) reserveLateRefund(ctx context.Context, variables map[string]json.
 		if terms.PayeeTenant == "" {
 			original.Tenant, original.API = terms.Tenant, contract.APISchemeTransfers
 		}
-		err = current.ReserveRefund(ctx, w.engine, original, observer.Refund{
+		err = current.ReserveRefund(ctx, j.engine, original, observer.Refund{
 			TransactionID: terms.CorrelationID, TransferID: terms.TransactionID, Tenant: terms.Tenant, Amount: terms.Amount,
 		})
 	}
 	switch {
 	case errors.Is(err, current.ErrOverRefund):
-		return fmt.Errorf("%w: this is a refund, and %w; have its credit reversed, or recover it outside and dismiss the message", errNotDone, err)
+		return fmt.Errorf("%w: this is a refund, and %w; have its credit reversed, or recover it outside and dismiss the message",
+			inbox.ErrNotDone, err)
 	case errors.Is(err, sdk.ErrNotFound):
 		return nil
 	}
