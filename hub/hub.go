@@ -43,6 +43,8 @@ import (
 	"github.com/payhub/payhub/exporter/audit"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/cli"
+	"github.com/payhub/payhub/hub/internal/connect/rails"
+	"github.com/payhub/payhub/hub/internal/connect/systems"
 	"github.com/payhub/payhub/hub/internal/server"
 )
 
@@ -87,7 +89,7 @@ type Tenant struct {
 // WithAccountSystem adds a value of a tenant's accountSystem.kind. Each node that serves jobs calls open once per such tenant.
 // A system that implements io.Closer is closed when the node stops.
 func WithAccountSystem[C any](kind string, open func(Tenant, C) (ams.System, error)) Option {
-	return Option{server.WithAccountSystem(kind, func(t server.Tenant, settings C) (ams.System, error) {
+	return Option{server.WithAccountSystem(kind, func(t systems.Tenant, settings C) (ams.System, error) {
 		return open(Tenant{ID: t.ID, Notes: t.Notes}, settings)
 	})}
 }
@@ -102,7 +104,7 @@ type RailEntry struct {
 // id, pollEvery, maxPending, incomingKeys, references and lowBalance belong to payhub. A rail that implements io.Closer is closed when
 // the node stops.
 func WithRail[C any](kind string, open func(RailEntry, C) (rail.Rail, error)) Option {
-	return Option{server.WithRail(kind, func(e server.RailEntry, settings C) (rail.Rail, error) {
+	return Option{server.WithRail(kind, func(e rails.Entry, settings C) (rail.Rail, error) {
 		return open(RailEntry{Tenant: e.Tenant, ID: e.ID}, settings)
 	})}
 }

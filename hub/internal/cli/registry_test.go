@@ -8,6 +8,7 @@ import (
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/internal/cli/kit"
+	"github.com/payhub/payhub/hub/internal/connect/systems"
 	"github.com/payhub/payhub/hub/internal/server"
 )
 
@@ -29,7 +30,7 @@ func TestRegisteredPartsGetTypedSettings(t *testing.T) {
 	var got []settings
 	closed := 0
 	t.Setenv("PAYHUB_SECRET_URL", "hidden")
-	defer server.Register(server.WithAccountSystem("acme", func(_ server.Tenant, s settings) (ams.System, error) {
+	defer server.Register(server.WithAccountSystem("acme", func(_ systems.Tenant, s settings) (ams.System, error) {
 		got = append(got, s)
 		return closingSystem{closed: &closed}, nil
 	}), server.WithConnector("acme", server.Settings[settings]{}, func(_ *server.Host, s settings) ([]sdk.Handler, error) {

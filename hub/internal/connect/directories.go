@@ -9,26 +9,25 @@ import (
 	"github.com/payhub/payhub/connectors/sdk/secret"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
-	"github.com/payhub/payhub/hub/internal/connect"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
 	resolver "github.com/payhub/payhub/hub/internal/rules/directory"
 	"github.com/payhub/payhub/internal/platform/oauth"
 )
 
-// openDirectories returns the directories of all tenants. It sends no request.
-func openDirectories(h *Host) (resolver.Set, error) {
+// Directories returns the directories of all tenants. It sends no request. isMocked leaves out those that have an adapter.
+func (n Node) Directories(isMocked bool) (resolver.Set, error) {
 	all := resolver.Set{}
-	for _, t := range h.Hub.Tenants {
-		d, err := openDirectory(h, t.ID, t.Directory)
+	for _, t := range n.Hub.Tenants {
+		d, err := n.openDirectory(t.ID, t.Directory, isMocked)
 		if err != nil {
-			return nil, connect.TenantFailure(t.ID, fmt.Errorf("directory: %w", err))
+			return nil, TenantFailure(t.ID, fmt.Errorf("directory: %w", err))
 		}
 		all[t.ID] = d
 	}
 	return all, nil
 }
 
-func openDirectory(h *Host, tenantID string, c tenant.Beneficiaries) (d resolver.Directory, err error) {
+func (n Node) openDirectory(tenantID string, c tenant.Beneficiaries, isMocked bool) (d resolver.Directory, err error) {
 	d = resolver.Directory{Programs: map[string]resolver.Program{}, BeneficiaryTypes: c.BeneficiaryTypes}
 	for _, p := range c.Programs {
 		if _, twice := d.Programs[p.ID]; twice {
@@ -43,30 +42,30 @@ func openDirectory(h *Host, tenantID string, c tenant.Beneficiaries) (d resolver
 		}
 		d.Programs[p.ID] = program
 	}
-	if c.URL != "" && h.isMocked() {
+	if c.URL != "" && isMocked {
 		return resolver.Directory{}, nil
 	}
 	if c.URL != "" {
-		if d.Adapter, err = openDirectoryAdapter(h.node, tenantID, c); err != nil {
+		if d.Adapter, err = n.openDirectoryAdapter(tenantID, c); err != nil {
 			return d, err
 		}
 	}
 	return d, d.Validate()
 }
 
-func openDirectoryAdapter(n *node, tenantID string, c tenant.Beneficiaries) (_ *resolver.Adapter, err error) {
+func (n Node) openDirectoryAdapter(tenantID string, c tenant.Beneficiaries) (_ *resolver.Adapter, err error) {
 	for _, text := range []*string{&c.URL, &c.OAuth.TokenURL, &c.OAuth.ClientID, &c.OAuth.ClientSecret} {
 		if *text, err = secret.Resolve(context.Background(), n.Connectors.SecretSource(), *text, nil); err != nil {
 			return nil, err
 		}
 	}
 	connection := tenant.AccountSystem{URL: c.URL, OAuth: c.OAuth, Scopes: c.Scopes, TLS: c.TLS}
-	client, tokenClient, err := adapterClients(n, tenantID, "directory of "+tenantID, connection)
+	client, tokenClient, err := n.AdapterClients(tenantID, "directory of "+tenantID, connection)
 	if err != nil {
 		return nil, err
 	}
 	var tokens *oauth.Source
-	if credentials := clientCredentials(connection); credentials != nil {
+	if credentials := ClientCredentials(connection); credentials != nil {
 		tokens = oauth.NewSource(oauth.ClientCredentials(credentials, tokenClient), time.Now)
 	}
 	return resolver.NewAdapter(c.URL, client, tokens, c.Timeout), nil

@@ -8,27 +8,12 @@ import (
 
 	"github.com/payhub/payhub/connectors/http"
 	"github.com/payhub/payhub/connectors/notify"
-	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/config/netconf"
 )
 
-func openHTTP(h *Host, c config.REST) ([]sdk.Handler, error) {
-	o, err := restOptions(h.node, c)
-	if err != nil {
-		return nil, fmt.Errorf("connectors.http.certificates: %w", err)
-	}
-	o.Hosts = h.ModelHosts()
-	return http.Handlers(o), nil
-}
-
-func openNotify(h *Host, c config.Connectors) ([]sdk.Handler, error) {
-	o := notifyOptions(c)
-	o.Hosts = h.ModelHosts()
-	return notify.Handlers(o), nil
-}
-
-func notifyOptions(c config.Connectors) notify.Options {
+// NotifyOptions converts connectors.mail and connectors.webhook.
+func NotifyOptions(c config.Connectors) notify.Options {
 	o := notify.Options{WebhookKey: []byte(c.Webhook.Key), Limits: limits(c.HTTP.Limits)}
 	if host, port, err := net.SplitHostPort(c.Mail.Server); err == nil { // checked with the configuration
 		number, _ := strconv.Atoi(port)
@@ -37,12 +22,12 @@ func notifyOptions(c config.Connectors) notify.Options {
 	return o
 }
 
-// restOptions converts connectors.http.
-func restOptions(n *node, c config.REST) (http.Options, error) {
+// HTTPOptions converts connectors.http.
+func (n Node) HTTPOptions(c config.REST) (http.Options, error) {
 	o := http.Options{TLS: map[string]*tls.Config{}, Limits: limits(c.Limits)}
 	for _, h := range c.Certificates {
 		var err error
-		if o.TLS[h.Host], err = clientTLS(n, "host "+h.Host, h.Host, netconf.Certificates{Cert: h.Cert, Key: h.Key, CA: h.CA}); err != nil {
+		if o.TLS[h.Host], err = n.ClientTLS("host "+h.Host, h.Host, netconf.Certificates{Cert: h.Cert, Key: h.Key, CA: h.CA}); err != nil {
 			return o, fmt.Errorf("%s: %w", h.Host, err)
 		}
 	}

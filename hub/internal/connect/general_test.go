@@ -33,7 +33,7 @@ func TestModelsCallHostsThatWantACertificate(t *testing.T) {
 	s.StartTLS()
 	defer s.Close()
 
-	h := testHost(t, &config.Loaded{})
+	n := testNode(t)
 	files := authority.Issue(t, certificatetest.Options{Name: "hub"}).Write(t, t.TempDir(), authority)
 	for name, c := range map[string]struct {
 		certificates []config.HostCertificates
@@ -44,7 +44,7 @@ func TestModelsCallHostsThatWantACertificate(t *testing.T) {
 		"with another host's":  {[]config.HostCertificates{{Host: "other.example", Cert: files.Cert, Key: files.Key, CA: files.CA}}, "waiting", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
-			o, err := restOptions(h.node, config.REST{Certificates: c.certificates})
+			o, err := n.HTTPOptions(config.REST{Certificates: c.certificates})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -59,7 +59,8 @@ func TestModelsCallHostsThatWantACertificate(t *testing.T) {
 			}
 		})
 	}
-	if _, err := restOptions(h.node, config.REST{Certificates: []config.HostCertificates{{Host: "api.example", CA: files.Key + ".none"}}}); err == nil || !strings.Contains(err.Error(), "api.example") {
-		t.Errorf("a file that is not there: %v", err)
+	_, unusable := n.HTTPOptions(config.REST{Certificates: []config.HostCertificates{{Host: "api.example", CA: files.Key + ".none"}}})
+	if unusable == nil || !strings.Contains(unusable.Error(), "api.example") {
+		t.Errorf("a file that is not there: %v", unusable)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"time"
 
 	"github.com/payhub/payhub/hub/internal/config/netconf"
 	"github.com/payhub/payhub/hub/internal/orders/inbox"
@@ -11,8 +12,12 @@ import (
 	"github.com/payhub/payhub/internal/platform/deadpeer"
 )
 
-// readPeers reads hub.peers. own is the certificate of this node's listeners, or nil.
-func readPeers(n *node, own *certificate.Source) (peers []inbox.Peer, err error) {
+// peerIdleTimeout is half of the 15 s after which a node of an earlier release closes an idle connection. A request that took the
+// connection just then would fail.
+const peerIdleTimeout = 7500 * time.Millisecond
+
+// Peers reads hub.peers. own is the certificate of this node's listeners, or nil.
+func (n Node) Peers(own *certificate.Source) (peers []inbox.Peer, err error) {
 	for i, entry := range n.Hub.Peers {
 		text := map[string]string{"name": "", "url": "", "publicKey": "", "ca": ""}
 		for name, value := range entry {
@@ -32,7 +37,7 @@ func readPeers(n *node, own *certificate.Source) (peers []inbox.Peer, err error)
 		if text["name"] == "" {
 			return nil, fmt.Errorf("peer %d has no name", i+1)
 		}
-		transport, err := peerTransport(n, own, where.Hostname(), text["ca"])
+		transport, err := n.peerTransport(own, where.Hostname(), text["ca"])
 		if err != nil {
 			return nil, fmt.Errorf("peer %d: %w", i+1, err)
 		}
@@ -43,23 +48,22 @@ func readPeers(n *node, own *certificate.Source) (peers []inbox.Peer, err error)
 
 // peerTransport presents the node's own certificate, if it has one. It verifies the peer against the file ca, else against
 // gateway.security.ca, else against the system's CAs.
-func peerTransport(n *node, own *certificate.Source, host, ca string) (_ *http.Transport, err error) {
+func (n Node) peerTransport(own *certificate.Source, host, ca string) (_ *http.Transport, err error) {
 	source := own
 	if ca != "" {
 		files := netconf.Certificates{CA: ca}
 		if own != nil {
 			files.Cert, files.Key = n.Gateway.Security.Cert, n.Gateway.Security.Key
 		}
-		if source, err = watchCertificates(n, files); err != nil {
+		if source, err = n.WatchCertificates(files); err != nil {
 			return nil, err
 		}
 	}
 	transport := deadpeer.Transport()
-	// In a rolling upgrade, a node may close a connection that is idle for requestTimeout. A request that took it just then would fail.
-	transport.IdleConnTimeout = requestTimeout / 2
+	transport.IdleConnTimeout = peerIdleTimeout
 	if source != nil {
 		transport.TLSClientConfig = source.ClientOf(host)
 	}
-	n.onClose(transport.CloseIdleConnections)
+	n.OnClose(transport.CloseIdleConnections)
 	return transport, nil
 }

@@ -7,6 +7,7 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"time"
 
 	"github.com/payhub/payhub/engine/gateway"
 	"github.com/payhub/payhub/engine/gatewaypb"
@@ -34,7 +35,7 @@ func openAccess(n *node, certificates *certificate.Source) (*access.Control, err
 		if issuer, err := url.Parse(s.OIDC.Issuer); err == nil { // the guard reports a wrong one
 			host = issuer.Hostname()
 		}
-		security, err := clientTLS(n, "identity provider", host, netconf.Certificates{CA: s.OIDC.CA})
+		security, err := n.outbound().ClientTLS("identity provider", host, netconf.Certificates{CA: s.OIDC.CA})
 		if err != nil {
 			return nil, fmt.Errorf("gateway.security.oidc.ca: %w", err)
 		}
@@ -137,4 +138,23 @@ func publishAccessRecordsAtEngine(n *node, a *access.Control, router gateway.Rou
 	n.onStop("gateway for access records", func(ctx context.Context) error { server.Stop(ctx); return nil })
 	publishAccessRecords(n, a, server.PublishMessage)
 	return nil
+}
+
+// watchAPIKeys exports when each client loses its access. During a rotation a name has several keys, and the last one counts.
+func watchAPIKeys(n *node) {
+	n.telemetry.WatchAPIKeys(func() map[string]time.Time {
+		keys, _ := guard.ReadValidKeys(n.Gateway.Security.APIKeys) // the guard and the doctor report a file that cannot be read
+		last := map[string]time.Time{}
+		for _, k := range keys {
+			if k.Expires.After(last[k.Name]) {
+				last[k.Name] = k.Expires
+			}
+		}
+		for _, k := range keys {
+			if k.Expires.IsZero() {
+				delete(last, k.Name)
+			}
+		}
+		return last
+	})
 }

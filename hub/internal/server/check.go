@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams/guard"
+	"github.com/payhub/payhub/hub/internal/clients/signing"
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/config/netconf"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
@@ -30,7 +31,9 @@ func CheckStart(ctx context.Context, loaded *config.Loaded, warn func(string)) e
 	if err := checkRoles(loaded); err != nil {
 		return failure.Usage("configuration", err.Error(), "")
 	}
-	h := newHost(newProcess(Options{Config: loaded, Log: io.Discard}), nil)
+	p := newProcess(Options{Config: loaded, Log: io.Discard})
+	p.dormant = true // No part runs in the background, so none calls a service.
+	h := newHost(p, nil)
 	defer func() { _ = h.stop(time.Second) }() // it only closes what the checks opened
 	var wrong []string
 	note := func(key string, err error) {
@@ -81,7 +84,7 @@ func checkNode(ctx context.Context, h *Host, note func(key string, err error), w
 		}
 		_, err := os.Stat(cmp.Or(cert, ca, ".")) // the certificate package does not wrap the error of a missing file
 		if err == nil {
-			_, err = clientTLS(n, key, "", netconf.Certificates{Cert: cert, Key: private, CA: ca})
+			_, err = n.outbound().ClientTLS(key, "", netconf.Certificates{Cert: cert, Key: private, CA: ca})
 		}
 		note(key+".security: ", err)
 	}
@@ -116,7 +119,7 @@ func checkNode(ctx context.Context, h *Host, note func(key string, err error), w
 		}, func(string, Scheme) {}))
 	}
 	if n.HasRole("hub") {
-		_, err = readPeers(n, nil)
+		_, err = n.outbound().Peers(nil)
 		note("hub.peers: ", err)
 	}
 }
@@ -130,10 +133,10 @@ func checkTenants(h *Host, note func(key string, err error)) {
 	for _, t := range n.Hub.Tenants {
 		key := "hub.tenants: " + t.ID + ": "
 		if n.HasRole("connectors") {
-			_, err = openAccountSystem(n, t, guard.NewMemory(), nil)
+			_, err = n.systems().Open(t, guard.NewMemory(), nil)
 			note(key+"accountSystem: ", err)
 			for _, s := range t.AccountSystems {
-				_, err = openFurtherSystem(n, t, s)
+				_, err = n.systems().OpenFurther(t, s)
 				note(key+"accountSystems: "+s.ID+": ", err)
 			}
 		}
@@ -155,7 +158,7 @@ func checkTenants(h *Host, note func(key string, err error)) {
 	if n.HasRole("hub") {
 		tenants, err := tenantsOf(n, n.Hub.Tenants)
 		if err == nil {
-			_, err = readVerifiers(tenants)
+			_, err = signing.Verifiers(tenants)
 		}
 		note("hub.tenants: ", err)
 	}

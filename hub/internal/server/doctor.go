@@ -24,7 +24,7 @@ func (x examiner) examine(ctx context.Context, cluster *backoffice.Cluster) back
 		Loaded: x.Loaded, IsDev: x.dev, Client: x.Client, Catalog: Exporters, Ledgers: x.ledgers, Store: x.store,
 		Member: x.cluster.member(), Local: x.cluster.engine.Load(), Verifier: x.cluster.verifier.Load(),
 		Learned: func(ctx context.Context) []doctor.Expiry {
-			return append(x.generations.root.expiries.read(ctx), x.expiries.read(ctx)...)
+			return append(x.generations.root.expiries.Read(ctx), x.expiries.Read(ctx)...)
 		},
 		Reported: slices.Concat(
 			setupFindings(x.process), supersededProviders(x.Hub.Tenants), settingsFindings(x.node), x.overdueJobs(), lostRecords(x.node)),

@@ -1,19 +1,14 @@
 package server
 
 import (
-	"context"
 	"fmt"
 
 	"github.com/payhub/payhub/adapters/ams"
-	"github.com/payhub/payhub/adapters/ams/guard"
 	"github.com/payhub/payhub/adapters/ams/ledger"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/connect"
 	"github.com/payhub/payhub/hub/internal/execution/executor"
-	"github.com/payhub/payhub/hub/internal/execution/gate"
-	"github.com/payhub/payhub/hub/internal/execution/places"
 	"github.com/payhub/payhub/internal/payment"
-	"github.com/payhub/payhub/internal/payment/admitted"
 	"github.com/payhub/payhub/internal/payment/amscall"
 )
 
@@ -22,7 +17,7 @@ func openFurtherSystems(h *Host) (map[payment.Place]ams.System, error) {
 	all := map[payment.Place]ams.System{}
 	for _, t := range h.Hub.Tenants {
 		for _, s := range t.AccountSystems {
-			system, err := openFurtherSystem(h.node, t, s)
+			system, err := h.systems().OpenFurther(t, s)
 			if err != nil {
 				return nil, connect.TenantFailure(t.ID, fmt.Errorf("accountSystems: %s: %w", s.ID, err))
 			}
@@ -30,15 +25,6 @@ func openFurtherSystems(h *Host) (map[payment.Place]ams.System, error) {
 		}
 	}
 	return all, nil
-}
-
-func openFurtherSystem(n *node, t tenant.Tenant, s tenant.FurtherSystem) (ams.System, error) {
-	settings, err := accountSystemSettings(n, t.With(s))
-	if err != nil {
-		return nil, err
-	}
-	notes := admitted.Routed{Otherwise: guard.NewMemory()} // Only payments with legs write here, and they bring their own.
-	return accountSystemKinds[s.Kind](Tenant{ID: t.ID, Notes: notes, node: n, system: s.ID}, settings)
 }
 
 // readableSystems returns each tenant's default account system, with its lookups and other reads sent to the system that they concern.
@@ -78,19 +64,4 @@ func furtherOf(t tenant.Tenant, all map[payment.Place]ams.System) map[string]ams
 		byID[s.ID] = all[payment.Place{Tenant: t.ID, System: s.ID}]
 	}
 	return byID
-}
-
-func furtherPlace(h *Host, tenantID string, s tenant.FurtherSystem) *places.Place {
-	at, identity := payment.Place{Tenant: tenantID, System: s.ID}, identityOf(s.AccountSystem)
-	return &places.Place{
-		Place: at, Kind: s.Kind, CreditOnly: s.CreditOnly, Host: places.HostOf(s.URL), Gate: newGate(h, at),
-		Identify: func(context.Context) (string, error) { return identity, nil },
-		Probe: func(ctx context.Context) gate.Response {
-			systems, _ := h.furtherSystems() // the executor has opened them
-			if system, known := systems[at]; known && system.Health(ctx) == nil {
-				return gate.Responded
-			}
-			return gate.Unavailable
-		},
-	}
 }

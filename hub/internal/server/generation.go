@@ -13,6 +13,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/connect/sharedtoken"
+	"github.com/payhub/payhub/hub/internal/execution/ledgers"
 	"github.com/payhub/payhub/hub/internal/records/deployed"
 	"github.com/payhub/payhub/hub/internal/records/settings"
 	"github.com/payhub/payhub/internal/ops"
@@ -158,7 +159,7 @@ func (s *generations) dormantView(ctx context.Context, applied config.Document) 
 	}
 	p.Loaded, p.options.ConfigFile = loaded, ""
 	addDevRail(p.node, p.Hub.Tenants)
-	return p, errors.Join(rejoinScheme(s.root, p.Hub.Tenants), checkLedgerFiles(loaded))
+	return p, errors.Join(rejoinScheme(s.root, p.Hub.Tenants), ledgers.CheckFiles(loaded))
 }
 
 // readSecret remembers the value, so that it can be removed from errors.

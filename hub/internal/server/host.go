@@ -68,7 +68,7 @@ func newHost(p process, client *sdk.Client) *Host {
 	h.places = sync.OnceValues(func() (*places.Directory, error) { return openPlaces(h) })
 	for _, t := range p.Hub.Tenants {
 		if t.Scheme == tenant.SchemeMojaloop {
-			h.participants[t.ID] = sync.OnceValues(func() (*mojaloop.Participant, error) { return openParticipant(p.node, t, h) })
+			h.participants[t.ID] = sync.OnceValues(func() (*mojaloop.Participant, error) { return openParticipant(p.node, t, client) })
 		}
 	}
 	h.phee = newPheeWorkers(h)

@@ -24,7 +24,7 @@ func startInbox(h *Host) (*inbox.Inbox, error) {
 	if err != nil {
 		return nil, failure.AtStart(err)
 	}
-	peers, err := readPeers(n, h.listeners.access.Certificates)
+	peers, err := n.outbound().Peers(h.listeners.access.Certificates)
 	if err != nil {
 		return nil, failure.New("start", "hub.peers: "+err.Error(),
 			`each is {name: …, url: …, publicKey: …, ca: …}, with ca only for a private CA; "payhub inbox key" prints a hub's key`)

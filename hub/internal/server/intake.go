@@ -33,7 +33,7 @@ func openIntake(h *Host, tenants *tenant.Directory, models *deployed.Models) err
 	if err != nil {
 		return err
 	}
-	directories, err := openDirectories(h)
+	directories, err := h.outbound().Directories(h.isMocked())
 	if err != nil {
 		return err
 	}
@@ -49,7 +49,7 @@ func openIntake(h *Host, tenants *tenant.Directory, models *deployed.Models) err
 func schemeNames(tenants []tenant.Tenant) map[string]string {
 	names := map[string]string{}
 	for _, t := range tenants {
-		names[t.ID] = fspIDOf(t)
+		names[t.ID] = t.FSPID()
 	}
 	return names
 }

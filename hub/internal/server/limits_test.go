@@ -3,19 +3,15 @@ package server
 import (
 	"context"
 	"errors"
-	"net"
 	"net/http"
 	"net/http/httptest"
 	"strings"
-	"sync"
-	"sync/atomic"
 	"testing"
 
 	"github.com/payhub/payhub/connectors/gsma"
 	"github.com/payhub/payhub/connectors/mpesa"
 	"github.com/payhub/payhub/connectors/sdk/limit"
 	"github.com/payhub/payhub/hub/internal/config"
-	"github.com/payhub/payhub/hub/internal/config/netconf"
 )
 
 // Each system of a tenant has the limits that are set for it, and none without.
@@ -64,42 +60,5 @@ func TestSystemsOfTenantsHaveTheirLimits(t *testing.T) {
 				t.Errorf("%s of %s: %v, then %v", name, id, first, second)
 			}
 		}
-	}
-}
-
-func TestConcurrentRequestsKeepTheirConnections(t *testing.T) {
-	const concurrent = 8
-	var connections atomic.Int64
-	var arrived sync.WaitGroup
-	target := httptest.NewUnstartedServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {
-		arrived.Done()
-		arrived.Wait()
-	}))
-	target.Config.ConnState = func(_ net.Conn, state http.ConnState) {
-		if state == http.StateNew {
-			connections.Add(1)
-		}
-	}
-	target.Start()
-	defer target.Close()
-	client := new(lifecycle).limitedClient("green", netconf.Limits{}, nil)
-	for range 3 {
-		var requests sync.WaitGroup
-		arrived.Add(concurrent)
-		for range concurrent {
-			requests.Go(func() {
-				response, err := client.Get(target.URL)
-				if err != nil {
-					t.Error(err)
-					arrived.Done()
-					return
-				}
-				response.Body.Close()
-			})
-		}
-		requests.Wait()
-	}
-	if got := connections.Load(); got != concurrent {
-		t.Errorf("three rounds of %d requests opened %d connections", concurrent, got)
 	}
 }

@@ -15,6 +15,7 @@ import (
 
 	"github.com/payhub/payhub/engine/cluster/gossip"
 	"github.com/payhub/payhub/hub/internal/config/netconf"
+	"github.com/payhub/payhub/hub/internal/connect"
 	"github.com/payhub/payhub/hub/internal/server/access"
 	"github.com/payhub/payhub/internal/platform/atomicfile"
 	"github.com/payhub/payhub/internal/platform/certificate"
@@ -196,7 +197,7 @@ func (l *listeners) serveCallbacks(paths []string) error {
 		if err != nil {
 			return err
 		}
-		security = thirdPartyTLS(source, tls.NoClientCert)
+		security = connect.ThirdPartyTLS(source, tls.NoClientCert)
 	}
 	mux := http.NewServeMux()
 	for _, path := range paths {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/connectors/notify"
+	"github.com/payhub/payhub/hub/internal/connect"
 	"github.com/payhub/payhub/hub/internal/operators/work"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/platform/periodic"
@@ -13,7 +14,7 @@ import (
 
 // watchWork keeps the list of work current, measures it, and announces its new and overdue items.
 func watchWork(h *Host, board *work.Board, store *ops.Store) {
-	settings, senders := h.Operations.Notify, notifyOptions(h.Connectors)
+	settings, senders := h.Operations.Notify, connect.NotifyOptions(h.Connectors)
 	notifier := work.Notifier{Board: board, Sent: ops.NewWorkNotices(store), Link: settings.Link, OverdueAfter: settings.OverdueAfter}
 	if len(settings.Operators) > 0 {
 		notifier.Channels = append(notifier.Channels, work.MailToOperators(senders.Mail, settings.Operators))

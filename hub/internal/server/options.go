@@ -12,6 +12,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/exporter/audit"
 	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/connect/systems"
 	"github.com/payhub/payhub/hub/internal/durability/exporters"
 )
 
@@ -20,7 +21,7 @@ type Option func() (remove func())
 
 // The parts of this binary. Register writes them, before any command runs.
 var (
-	accountSystemKinds = registry[func(Tenant, map[string]any) (ams.System, error)]{}
+	accountSystemKinds = registry[systems.Kind]{}
 	connectorKinds     = registry[connectorKind]{}
 	sinkKinds          = registry[exporters.Kind]{}
 	settingsKinds      = config.Kinds{AccountSystems: map[string]reflect.Type{}, Rails: map[string]reflect.Type{}}
@@ -44,15 +45,15 @@ func Register(options ...Option) (remove func()) {
 }
 
 // WithAccountSystem adds a value of accountSystem.kind. A system that implements io.Closer is closed when the node stops.
-func WithAccountSystem[C any](kind string, open func(Tenant, C) (ams.System, error)) Option {
-	add := accountSystemKinds.option("account system", kind, func(t Tenant, settings map[string]any) (ams.System, error) {
+func WithAccountSystem[C any](kind string, open func(systems.Tenant, C) (ams.System, error)) Option {
+	add := accountSystemKinds.option("account system", kind, func(t systems.Tenant, settings map[string]any) (ams.System, error) {
 		typed, err := decode[C](settings)
 		if err != nil {
 			return nil, err
 		}
 		system, err := open(t, typed)
-		if closer, ok := system.(io.Closer); ok && err == nil && system != ams.System(t.books) { // a ledger has its own stop
-			t.node.onStop("account system of "+t.ID, func(context.Context) error { return closer.Close() })
+		if closer, ok := system.(io.Closer); ok && err == nil && system != ams.System(t.Books) { // a ledger has its own stop
+			t.Node.OnStop("account system of "+t.ID, func(context.Context) error { return closer.Close() })
 		}
 		return system, err
 	})

@@ -1,15 +1,14 @@
 package server
 
 import (
-	"fmt"
 	"net/url"
-	"os"
 	"slices"
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/internal/clients/api"
+	"github.com/payhub/payhub/hub/internal/clients/signing"
 	v1 "github.com/payhub/payhub/hub/internal/clients/v1"
 	"github.com/payhub/payhub/hub/internal/clients/v1/rest"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
@@ -23,17 +22,15 @@ import (
 	"github.com/payhub/payhub/internal/callback"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/platform/failure"
-	"github.com/payhub/payhub/internal/platform/signature"
-	"github.com/payhub/payhub/internal/platform/signingkey"
 )
 
 // startPaymentAPI serves the payment API, and the jobs of batches and client callbacks. gateway and store may be nil.
 func startPaymentAPI(h *Host, tenants *tenant.Directory, gateway *ownGateway, store *ops.Store) (*api.API, *payroll.Service, error) {
-	verifiers, err := readVerifiers(tenants)
+	verifiers, err := signing.Verifiers(tenants)
 	if err != nil {
 		return nil, nil, failure.New("start", "hub.tenants: "+err.Error(), "")
 	}
-	policies, err := callbackPolicies(tenants, hubKeyFile(h.Loaded))
+	policies, err := signing.CallbackPolicies(tenants, hubKeyFile(h.Loaded))
 	if err != nil {
 		return nil, nil, failure.New("start", "hub.tenants: "+err.Error(), "")
 	}
@@ -120,48 +117,4 @@ func archiveOf(h *Host, store *ops.Store) *archive.Archive {
 		old.StoreRetention = h.Operations.Retention
 	}
 	return old
-}
-
-// readVerifiers reads the public keys of the tenants whose clients sign requests.
-func readVerifiers(tenants *tenant.Directory) (map[string]*signature.Verifier, error) {
-	verifiers := map[string]*signature.Verifier{}
-	for _, t := range tenants.All() {
-		scheme := signature.Scheme(t.Signature.Mode)
-		if scheme == "" || scheme == signature.Off {
-			continue
-		}
-		text, err := os.ReadFile(t.Signature.Key)
-		if err != nil {
-			return nil, fmt.Errorf("tenant %s: signature.key: %w", t.ID, err)
-		}
-		if verifiers[t.ID], err = signature.NewVerifier(scheme, text); err != nil {
-			return nil, fmt.Errorf("tenant %s: signature.key: %w", t.ID, err)
-		}
-	}
-	return verifiers, nil
-}
-
-// callbackPolicies returns each tenant's rules for client callbacks. They are signed with the tenant's key, or else with the hub's, whose
-// public key `payhub inbox key` prints.
-func callbackPolicies(tenants *tenant.Directory, hubKey string) (map[string]callback.Policy, error) {
-	if _, err := signingkey.Open(hubKey); err != nil { // creates it at the first start
-		return nil, err
-	}
-	policies := map[string]callback.Policy{}
-	for _, t := range tenants.All() {
-		file, id := hubKey, "hub"
-		if t.Signature.SignKey != "" {
-			file, id = t.Signature.SignKey, t.ID
-		}
-		text, err := os.ReadFile(file)
-		if err != nil {
-			return nil, fmt.Errorf("tenant %s: signature.signKey: %w", t.ID, err)
-		}
-		signer, err := signature.NewSigner(signature.JWS, text, id)
-		if err != nil {
-			return nil, fmt.Errorf("tenant %s: signature.signKey: %w", t.ID, err)
-		}
-		policies[t.ID] = callback.Policy{Hosts: t.Callbacks.Hosts, Private: t.Callbacks.Private, Method: t.Callbacks.Method, Signer: signer}
-	}
-	return policies, nil
 }

@@ -37,7 +37,9 @@ func newPheeWorkers(h *Host) pheeWorkers {
 	o := pheeworkers.Options{
 		Settings: h.Loaded, Engine: h.Client, Log: h.log, Participants: h.participants, Tokens: h.darajaTokens,
 		Systems: func() (jobs.Systems, error) { return h.accountSystems() },
-		HTTP:    func(tenant string, limits netconf.Limits) *http.Client { return h.limitedClient(tenant, limits, nil) },
+		HTTP: func(tenant string, limits netconf.Limits) *http.Client {
+			return h.outbound().LimitedClient(tenant, limits, nil)
+		},
 	}
 	if h.dev {
 		o.Simulate = func(provider string) (string, string, error) { return simulateProvider(h, provider) }
@@ -83,7 +85,7 @@ func schemeServer(h *Host, t tenant.Tenant, p *mojaloop.Participant) *mojaloop.S
 func openSharedSystem(h *Host) func(tenant.Tenant) (ams.System, error) {
 	notesOf := h.phee.Notes()
 	return func(t tenant.Tenant) (ams.System, error) {
-		system, err := openAccountSystem(h.node, t, admitted.Routed{Otherwise: notesOf(t.ID)}, h.ledgers[t.ID])
+		system, err := h.systems().Open(t, admitted.Routed{Otherwise: notesOf(t.ID)}, h.ledgers[t.ID])
 		if err != nil {
 			return nil, err
 		}
@@ -136,7 +138,7 @@ func responseSigners(tenants *tenant.Directory) map[string]*signature.Signer {
 	signers := map[string]*signature.Signer{}
 	for _, t := range tenants.All() {
 		if t.PaymentHubEE.Enabled && t.Signature.SignKey != "" {
-			key, _ := os.ReadFile(t.Signature.SignKey) // callbackPolicies reports an unreadable key
+			key, _ := os.ReadFile(t.Signature.SignKey) // signing.CallbackPolicies reports an unreadable key
 			signers[t.ID], _ = signature.NewSigner(signature.PHEE, key, t.ID)
 		}
 	}

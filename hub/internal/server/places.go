@@ -2,12 +2,12 @@ package server
 
 import (
 	"cmp"
-	"context"
-	"errors"
 	"time"
 
+	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/execution/gate"
+	"github.com/payhub/payhub/hub/internal/execution/ledgers"
 	"github.com/payhub/payhub/hub/internal/execution/places"
 	"github.com/payhub/payhub/hub/internal/records/restored"
 	"github.com/payhub/payhub/internal/payment"
@@ -31,7 +31,11 @@ func openPlaces(h *Host) (*places.Directory, error) {
 	for _, t := range h.Hub.Tenants {
 		directory.All = append(directory.All, systemPlace(h, t))
 		for _, s := range t.AccountSystems {
-			directory.All = append(directory.All, furtherPlace(h, t.ID, s))
+			at := payment.Place{Tenant: t.ID, System: s.ID}
+			directory.All = append(directory.All, places.OfSystem(at, s.AccountSystem, newGate(h, at), func() ams.System {
+				further, _ := h.furtherSystems() // the executor has opened them
+				return further[at]
+			}))
 		}
 	}
 	rails, err := h.rails()
@@ -41,39 +45,17 @@ func openPlaces(h *Host) (*places.Directory, error) {
 	return directory, err
 }
 
-// identityOf changes with creditOnly, so that a credit in doubt is not queried and repeated because that setting was removed.
-func identityOf(a tenant.AccountSystem) string {
-	kind := cmp.Or(a.Kind, "ledger")
-	if a.CreditOnly {
-		kind += " credit-only"
-	}
-	return places.Identity(kind, a.URL, a.Tenant)
-}
-
 func systemPlace(h *Host, t tenant.Tenant) *places.Place {
-	at, kind := payment.Place{Tenant: t.ID}, cmp.Or(t.AccountSystem.Kind, "ledger")
-	identity := identityOf(t.AccountSystem)
-	return &places.Place{
-		Place: at, Kind: kind, Host: places.HostOf(t.AccountSystem.URL), Gate: newGate(h, at), Witness: ledgerWitness(h, t),
-		CreditOnly: t.AccountSystem.CreditOnly,
-		Identify: func(ctx context.Context) (string, error) {
-			if kind != "ledger" || h.isMocked() {
-				return identity, nil
-			}
-			if h.ledgers[t.ID] == nil {
-				return "", errors.New("only a node with the role connectors has the ledger")
-			}
-			id, err := h.ledgers[t.ID].Identity(ctx) // a database keeps it through a failover to another address
-			return places.Identity(kind, "", id), err
-		},
-		Probe: func(ctx context.Context) gate.Response {
-			systems, _ := h.accountSystems() // the executor has opened them
-			if system, known := systems(t.ID); known && system.Health(ctx) == nil {
-				return gate.Responded
-			}
-			return gate.Unavailable
-		},
+	at := payment.Place{Tenant: t.ID}
+	p := places.OfSystem(at, t.AccountSystem, newGate(h, at), func() ams.System {
+		all, _ := h.accountSystems() // the executor has opened them
+		system, _ := all(t.ID)
+		return system
+	})
+	if p.Kind == "ledger" && !h.isMocked() {
+		p.Identify, p.Witness = ledgers.Identify(h.ledgers[t.ID]), ledgerWitness(h, t)
 	}
+	return p
 }
 
 // connectStarter has new payments refused while their places are down, and their callback addresses signed.

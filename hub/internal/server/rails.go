@@ -2,38 +2,31 @@ package server
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
-	"strings"
 
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/connect"
+	"github.com/payhub/payhub/hub/internal/connect/rails"
 	"github.com/payhub/payhub/hub/internal/dev/devrail"
 	"github.com/payhub/payhub/hub/internal/execution/places"
 	"github.com/payhub/payhub/internal/payment"
 )
 
-// RailEntry is what a kind of rail is given beside its settings.
-type RailEntry struct {
-	Tenant, ID string
-	node       *node
-}
-
-var railKinds = registry[func(RailEntry, map[string]any) (rail.Rail, error)]{}
+var railKinds = registry[func(rails.Entry, map[string]any) (rail.Rail, error)]{}
 
 // WithRail adds a value of a rail's kind. A rail that implements io.Closer is closed when the node stops.
-func WithRail[C any](kind string, open func(RailEntry, C) (rail.Rail, error)) Option {
-	add := railKinds.option("rail", kind, func(e RailEntry, settings map[string]any) (rail.Rail, error) {
+func WithRail[C any](kind string, open func(rails.Entry, C) (rail.Rail, error)) Option {
+	add := railKinds.option("rail", kind, func(e rails.Entry, settings map[string]any) (rail.Rail, error) {
 		typed, err := decode[C](settings)
 		if err != nil {
 			return nil, err
 		}
 		opened, err := open(e, typed)
 		if closer, ok := opened.(io.Closer); ok && err == nil {
-			e.node.onStop("rail "+e.ID+" of "+e.Tenant, func(context.Context) error { return closer.Close() })
+			e.Node.OnStop("rail "+e.ID+" of "+e.Tenant, func(context.Context) error { return closer.Close() })
 		}
 		return opened, err
 	})
@@ -66,44 +59,33 @@ func openRails(h *Host) (places.Set, error) {
 }
 
 func configureRail(n *node, c *places.Configured, r tenant.Rail, settings map[string]any, keys map[string]bool) (err error) {
-	if c.Rail, err = openRail(RailEntry{Tenant: c.Place.Tenant, ID: r.ID, node: n}, r.Kind, settings); err != nil {
+	e := rails.Entry{Tenant: c.Place.Tenant, ID: r.ID, Node: n.outbound(), Tokens: n.darajaTokens}
+	if c.Rail, err = openRail(n, e, r.Kind, settings); err != nil {
 		return err
 	}
-	if r.LowBalance != "" {
-		value, currency, _ := strings.Cut(r.LowBalance, " ")
-		if c.LowBalance, err = money.Parse(value, currency); err != nil {
-			return errors.New(`lowBalance must be an amount with its currency, such as "50000 KES"`)
-		}
-	}
-	c.Rows = places.StatementRows(r.StatementRows)
-	if err := c.Rows.Validate(); err != nil {
+	if err := rails.Configure(c, r); err != nil || !n.HasRole("hub") || n.isMocked() {
 		return err
 	}
-	c.References, err = referencesOf(r.References)
-	if err != nil || !n.HasRole("hub") || n.isMocked() {
-		return err
-	}
-	_, listens := c.Rail.(rail.Listener)
-	c.Keys, err = incomingKeys(n, r, listens, keys)
+	c.Keys, err = rails.IncomingKeys(e.Node, r, c.Rail, n.dev && r.Kind == devrail.Kind, keys)
 	return err
 }
 
-func openRail(e RailEntry, kind string, settings map[string]any) (rail.Rail, error) {
-	if e.node.isMocked() {
-		return e.node.options.mocks.Rail, nil
+func openRail(n *node, e rails.Entry, kind string, settings map[string]any) (rail.Rail, error) {
+	if n.isMocked() {
+		return n.options.mocks.Rail, nil
 	}
 	var float *money.Amount
-	if demo := demoOf(e.node); demo != nil {
+	if demo := demoOf(n); demo != nil {
 		float = new(demo.Float(e.ID))
 	}
-	if simulated := devrail.Open(kind, float); simulated != nil && e.node.dev {
+	if simulated := devrail.Open(kind, float); simulated != nil && n.dev {
 		return simulated, nil
 	}
 	open, known := railKinds[kind]
 	if !known {
 		return nil, fmt.Errorf("the kind %q is unknown (this binary has %q)", kind, railKinds.names())
 	}
-	settings, err := e.node.ResolveSecrets(context.Background(), settings)
+	settings, err := n.ResolveSecrets(context.Background(), settings)
 	if err != nil {
 		return nil, err
 	}

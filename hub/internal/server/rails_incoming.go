@@ -2,16 +2,11 @@ package server
 
 import (
 	"context"
-	"fmt"
-	"regexp"
 	"time"
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/connectors/rail"
-	"github.com/payhub/payhub/connectors/sdk/secret"
 	"github.com/payhub/payhub/hub/internal/clients/api"
-	"github.com/payhub/payhub/hub/internal/config/tenant"
-	"github.com/payhub/payhub/hub/internal/dev/devrail"
 	"github.com/payhub/payhub/hub/internal/execution/places"
 	"github.com/payhub/payhub/hub/internal/execution/receipts"
 	"github.com/payhub/payhub/hub/internal/orders/safeguards"
@@ -69,36 +64,4 @@ func newValidator(h *Host) places.Validator {
 			return key.Key, err
 		},
 	}
-}
-
-const minIncomingKey = 32
-
-// incomingKeys resolves the keys of a rail. A key is all that the address of a rail's own handler has, so taken holds each one once.
-func incomingKeys(n *node, r tenant.Rail, listens bool, taken map[string]bool) (keys []string, err error) {
-	for _, written := range r.IncomingKeys {
-		key, err := secret.Resolve(context.Background(), n.Connectors.SecretSource(), written, nil)
-		switch {
-		case err != nil:
-			return nil, fmt.Errorf("incomingKeys: %w", err)
-		case len(key) < minIncomingKey && !(n.dev && r.Kind == devrail.Kind):
-			return nil, fmt.Errorf("incomingKeys: a key needs at least %d characters (openssl rand -hex 32 makes one)", minIncomingKey)
-		case listens && taken[key]:
-			return nil, fmt.Errorf("incomingKeys: a rail of the kind %s needs keys of its own", r.Kind)
-		}
-		taken[key] = taken[key] || listens
-		keys = append(keys, key)
-	}
-	return keys, nil
-}
-
-func referencesOf(written tenant.References) (places.References, error) {
-	references := places.References{Decision: written.Decision}
-	for i, rule := range written.Rules {
-		match, err := regexp.Compile("(?i)^(?:" + rule.Match + ")$")
-		if err != nil || rule.Account == "" {
-			return references, fmt.Errorf("references: rule %d needs a regular expression in match, and an account such as loan-$1", i+1)
-		}
-		references.Rules = append(references.Rules, places.Rule{Match: match, Account: rule.Account, PartyType: rule.PartyIDType})
-	}
-	return references, nil
 }

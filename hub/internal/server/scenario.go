@@ -12,6 +12,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/connect"
+	"github.com/payhub/payhub/hub/internal/connect/systems"
 	"github.com/payhub/payhub/hub/internal/records/refund"
 	"github.com/payhub/payhub/internal/payment"
 )
@@ -66,8 +67,8 @@ func WithMockSystems(mock func(payment.Place) ams.System) Option {
 	return func() (remove func()) {
 		before := maps.Clone(accountSystemKinds)
 		for kind := range before {
-			accountSystemKinds[kind] = func(t Tenant, _ map[string]any) (ams.System, error) {
-				return mock(payment.Place{Tenant: t.ID, System: t.system}), nil
+			accountSystemKinds[kind] = func(t systems.Tenant, _ map[string]any) (ams.System, error) {
+				return mock(payment.Place{Tenant: t.ID, System: t.System}), nil
 			}
 		}
 		return func() { accountSystemKinds = before }

@@ -12,8 +12,10 @@ import (
 	"github.com/payhub/payhub/hub/internal/authoring/scenario"
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
+	"github.com/payhub/payhub/hub/internal/connect"
 	"github.com/payhub/payhub/hub/internal/dev/processtest"
 	"github.com/payhub/payhub/hub/internal/durability/restore"
+	"github.com/payhub/payhub/hub/internal/execution/ledgers"
 	"github.com/payhub/payhub/hub/internal/server/telemetry"
 	"github.com/payhub/payhub/internal/platform/failure"
 	"github.com/payhub/payhub/internal/sim/simhub"
@@ -64,7 +66,7 @@ type node struct {
 	telemetry *telemetry.Telemetry
 	// devActuator is nil outside `payhub dev`.
 	devActuator *processtest.Actuator
-	expiries    expiries
+	expiries    connect.Expiries
 	// tenants is set once a hub watches their bindings, and rebound once it has reloaded them from that configuration.
 	tenants atomic.Pointer[tenant.Directory]
 	rebound atomic.Pointer[config.Loaded]
@@ -105,7 +107,7 @@ func Run(ctx context.Context, o Options) error {
 			return failure.Usage("configuration", err.Error(), "")
 		}
 	}
-	if err := checkLedgerFiles(o.Config); err != nil {
+	if err := ledgers.CheckFiles(o.Config); err != nil {
 		return err
 	}
 	if err := restore.CheckFirstStart(ctx, o.Config, o.Dev != nil); err != nil {

@@ -34,12 +34,12 @@ func dependenciesOf(ctx context.Context, h *Host) (map[string]dependency, error)
 		if address, err := url.Parse(system.URL); err == nil { // ledgers share a database, with a schema each
 			system.Tenant += address.Query().Get("search_path")
 		}
-		all["the account system of "+t.ID] = dependency{payment.Place{Tenant: t.ID}, identityOf(system)}
+		all["the account system of "+t.ID] = dependency{payment.Place{Tenant: t.ID}, places.IdentityOf(system)}
 		for _, s := range t.AccountSystems {
-			all["the account system "+s.ID+" of "+t.ID] = dependency{payment.Place{Tenant: t.ID}, identityOf(s.AccountSystem)}
+			all["the account system "+s.ID+" of "+t.ID] = dependency{payment.Place{Tenant: t.ID}, places.IdentityOf(s.AccountSystem)}
 		}
 		if t.Scheme == tenant.SchemeMojaloop {
-			add("the scheme", strconv.FormatBool(t.UsesPheeFlows()), t.Mojaloop.Hub, fspIDOf(t))
+			add("the scheme", strconv.FormatBool(t.UsesPheeFlows()), t.Mojaloop.Hub, t.FSPID())
 		}
 		if t.GSMA.URL != "" {
 			add("the GSMA provider", "", t.GSMA.URL, "")

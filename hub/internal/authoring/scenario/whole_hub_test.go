@@ -17,23 +17,23 @@ import (
 	"time"
 
 	"github.com/go-jose/go-jose/v4"
-	"google.golang.org/grpc"
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
-	"google.golang.org/protobuf/proto"
-
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/connectors/rail"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/enginepb"
 	"github.com/payhub/payhub/hub/internal/authoring/scenario"
 	"github.com/payhub/payhub/hub/internal/cli/flowtest"
+	"github.com/payhub/payhub/hub/internal/connect/rails"
 	"github.com/payhub/payhub/hub/internal/server"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/auth/authtest"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
 	"github.com/payhub/payhub/test/payments/dev"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+	"google.golang.org/protobuf/proto"
 )
 
 func TestEveryExampleEndsOnAWholeHubAsInItsScenario(t *testing.T) {
@@ -74,7 +74,7 @@ func rememberLookups() sdk.ClientOption {
 
 // startHub gives the hub the case's account systems directly, unless adapterOf returns the URL of an HTTP adapter for each.
 func startHub(t *testing.T, driver *scenario.Driver, flows string, adapterOf func(ams.System) string) scenario.WholeHub {
-	openRail := func(server.RailEntry, map[string]any) (rail.Rail, error) { return driver.Rail(), nil }
+	openRail := func(rails.Entry, map[string]any) (rail.Rail, error) { return driver.Rail(), nil }
 	t.Cleanup(server.Register(server.WithRail("mock", openRail)))
 	if adapterOf == nil {
 		t.Cleanup(server.Register(server.WithMockSystems(driver.System)))

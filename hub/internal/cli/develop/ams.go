@@ -9,13 +9,12 @@ import (
 	"strings"
 	"time"
 
-	"github.com/spf13/cobra"
-
 	"github.com/payhub/payhub/hub/internal/cli/kit"
 	"github.com/payhub/payhub/hub/internal/cli/scaffold"
-	"github.com/payhub/payhub/hub/internal/server"
+	"github.com/payhub/payhub/hub/internal/connect"
 	"github.com/payhub/payhub/internal/platform/faultproxy"
 	"github.com/payhub/payhub/internal/sim/amskit"
+	"github.com/spf13/cobra"
 )
 
 // AMSCommand builds `payhub ams`.
@@ -85,7 +84,7 @@ func amsTestCommand(a *kit.App) *cobra.Command {
 			case len(checks) == 0:
 				return kit.Usage("ams test", fmt.Sprintf("no check has %q in its name", only), "-o json lists all checks")
 			}
-			transport := server.PooledTransport(nil)
+			transport := connect.PooledTransport(nil)
 			defer transport.CloseIdleConnections()
 			if a.Files.UsesTLS() {
 				if transport.TLSClientConfig, err = a.Files.Open(address.Hostname()); err != nil {

@@ -12,16 +12,15 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/spf13/cobra"
-
 	railhttp "github.com/payhub/payhub/connectors/rail/http"
 	"github.com/payhub/payhub/connectors/rail/railtest"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/cli/kit"
 	"github.com/payhub/payhub/hub/internal/cli/payments"
-	"github.com/payhub/payhub/hub/internal/server"
+	"github.com/payhub/payhub/hub/internal/connect"
 	"github.com/payhub/payhub/internal/sim/amskit"
+	"github.com/spf13/cobra"
 )
 
 // RailCommand builds `payhub rail`.
@@ -58,7 +57,7 @@ func railTestCommand(a *kit.App) *cobra.Command {
 			for _, party := range parties {
 				party.Type = partyType
 			}
-			transport := server.PooledTransport(nil)
+			transport := connect.PooledTransport(nil)
 			defer transport.CloseIdleConnections()
 			if a.Files.UsesTLS() {
 				if transport.TLSClientConfig, err = a.Files.Open(address.Hostname()); err != nil {

@@ -1,6 +1,7 @@
 package tenant
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/payhub/payhub/hub/internal/config/netconf"
@@ -115,3 +116,6 @@ func (m Mojaloop) validateProviders(reject rejecter) {
 		}
 	}
 }
+
+// FSPID is the tenant's name in its Mojaloop scheme.
+func (t Tenant) FSPID() string { return cmp.Or(t.Mojaloop.FSPID, t.ID) }

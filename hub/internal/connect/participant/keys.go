@@ -29,8 +29,8 @@ const (
 )
 
 // openKeys gives a participant the keys that it signs and verifies with.
-func openKeys(n *node, t tenant.Tenant, o *mojaloop.Options) (err error) {
-	m, log := t.Mojaloop, n.log.With("tenant", t.ID)
+func openKeys(n Node, t tenant.Tenant, o *mojaloop.Options) (err error) {
+	m, log := t.Mojaloop, n.Log.With("tenant", t.ID)
 	var file *jws.KeyFile
 	if m.SignKey != "" {
 		file, err = jws.OpenKeyFile(m.SignKey, keyFolderPoll, time.Now, log)
@@ -55,29 +55,27 @@ func openKeys(n *node, t tenant.Tenant, o *mojaloop.Options) (err error) {
 	peers := mcm.Follow(mcm.Options{
 		Service: service, Spacing: time.Second, Local: o.VerifyKeys, File: storedKeys(n, t, "peers"), Log: log, Now: time.Now,
 	})
-	n.onClose(peers.Close)
+	n.OnClose(peers.Close)
 	o.VerifyKeys, o.RefreshKeys = peers, peers.Refresh
-	n.expiries.add(func(ctx context.Context) []doctor.Expiry { return peerKeyExpiries(ctx, t, peers) })
-	n.onWarnings(func() []string {
+	n.Expiries.Add(func(ctx context.Context) []doctor.Expiry { return peerKeyExpiries(ctx, t, peers) })
+	n.OnWarnings(func() []string {
 		if peers.Problem() == nil {
 			return nil
 		}
 		return []string{"tenant " + t.ID + " cannot read its peers' keys from the Connection Manager; run payhub doctor"}
 	})
-	if n.telemetry != nil { // a check of the configuration contacts no service
-		n.background(peers.Run)
-	}
+	n.Background(peers.Run)
 	if file == nil {
 		return nil
 	}
 	return followOwnKey(n, t, service, file, o)
 }
 
-func storedKeys(n *node, t tenant.Tenant, whose string) string {
+func storedKeys(n Node, t tenant.Tenant, whose string) string {
 	return filepath.Join(n.Engine.Data, "mojaloop-"+t.ID+"."+whose+".json")
 }
 
-func connectionManagerOf(n *node, t tenant.Tenant) (mcm.Service, error) {
+func connectionManagerOf(n Node, t tenant.Tenant) (mcm.Service, error) {
 	manager := t.Mojaloop.ConnectionManager
 	address, err := url.Parse(manager.URL)
 	if err != nil || address.Host == "" {
@@ -85,7 +83,7 @@ func connectionManagerOf(n *node, t tenant.Tenant) (mcm.Service, error) {
 		return mcm.Service{}, fmt.Errorf(format, manager.URL)
 	}
 	transport := deadpeer.Transport()
-	transport.TLSClientConfig, err = clientTLS(n, "Connection Manager of "+t.ID, address.Hostname(), manager.TLS)
+	transport.TLSClientConfig, err = n.ClientTLS("Connection Manager of "+t.ID, address.Hostname(), manager.TLS)
 	if err != nil {
 		return mcm.Service{}, fmt.Errorf("mojaloop.connectionManager.tls: %w", err)
 	}
@@ -97,39 +95,34 @@ func connectionManagerOf(n *node, t tenant.Tenant) (mcm.Service, error) {
 }
 
 // followOwnKey makes a participant sign with the key that the Connection Manager has, and rotate it.
-func followOwnKey(n *node, t tenant.Tenant, service mcm.Service, root *jws.KeyFile, o *mojaloop.Options) error {
+func followOwnKey(n Node, t tenant.Tenant, service mcm.Service, root *jws.KeyFile, o *mojaloop.Options) error {
 	manager := t.Mojaloop.ConnectionManager
 	if _, isRSA := root.Key().Public().(*rsa.PublicKey); manager.RotateDays > 0 && !isRSA {
 		return errors.New("mojaloop.connectionManager.rotateDays needs an RSA key in mojaloop.signKey")
 	}
-	if n.telemetry == nil { // a check of the configuration contacts no service
-		return nil
-	}
 	key := mcm.NewOwnKey(mcm.Rotation{
-		Service: service, FSPID: fspIDOf(t), Root: root.Key, Days: manager.RotateDays, At: manager.RotateAt, File: storedKeys(n, t, "own"),
-		Propagation: cmp.Or(manager.Propagation, defaultPropagation), Log: n.log.With("tenant", t.ID), Now: time.Now,
+		Service: service, FSPID: t.FSPID(), Root: root.Key, Days: manager.RotateDays, At: manager.RotateAt, File: storedKeys(n, t, "own"),
+		Propagation: cmp.Or(manager.Propagation, defaultPropagation), Log: n.Log.With("tenant", t.ID), Now: time.Now,
 	})
-	n.background(key.Run)
+	n.Background(key.Run)
 	o.Signing = key.Signing
-	n.telemetry.SigningKey(t.ID, func() (time.Time, bool) {
+	n.Metrics.SigningKey(t.ID, func() (time.Time, bool) {
 		status := key.Status()
 		return status.Created, status.Problem != nil
 	})
-	n.expiries.add(func(context.Context) []doctor.Expiry {
+	n.Expiries.Add(func(context.Context) []doctor.Expiry {
 		status := key.Status()
 		return []doctor.Expiry{{Kind: doctor.SigningKey, Name: t.ID, Created: status.Created, Expires: status.Next, Problem: status.Problem}}
 	})
 	return nil
 }
 
-func fspIDOf(t tenant.Tenant) string { return cmp.Or(t.Mojaloop.FSPID, t.ID) }
-
 func peerKeyExpiries(ctx context.Context, t tenant.Tenant, peers *mcm.Peers) (list []doctor.Expiry) {
 	if err := peers.Refresh(ctx); err != nil {
 		list = append(list, doctor.Expiry{Kind: doctor.PeerKey, Name: "the peers of " + t.ID, Problem: err})
 	}
 	for _, key := range peers.List() {
-		if key.FSPID != fspIDOf(t) {
+		if key.FSPID != t.FSPID() {
 			list = append(list, doctor.Expiry{Kind: doctor.PeerKey, Name: key.FSPID, Created: key.Created, Expires: key.Expires})
 		}
 	}

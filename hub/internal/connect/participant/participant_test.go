@@ -1,21 +1,29 @@
 package participant
 
 import (
+	"context"
 	"crypto/tls"
 	"crypto/x509"
+	"log/slog"
 	"net"
 	"net/http"
 	"net/http/httptest"
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/config/netconf"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
+	"github.com/payhub/payhub/hub/internal/connect"
 	"github.com/payhub/payhub/internal/platform/certificate/certificatetest"
 	"github.com/payhub/payhub/internal/testkit"
 )
+
+type noMetrics struct{ Metrics }
+
+func (noMetrics) DebitCapRejections(string) func() { return func() {} }
 
 // A scheme's hub that lets in who shows a certificate is called with the tenant's, also after that was replaced, and only if it is
 // the hub that the scheme's authority has signed.
@@ -42,8 +50,12 @@ func TestAHubThatWantsACertificateGetsTheTenants(t *testing.T) {
 	greenbank := tenant.Tenant{ID: "greenbank", Scheme: "mojaloop", Mojaloop: tenant.Mojaloop{
 		Hub: hub.URL, Secret: strings.Repeat("s", 32), TLS: netconf.Certificates{Cert: files.Cert, Key: files.Key, CA: files.CA},
 	}}
-	h := testHost(t, &config.Loaded{})
-	p, err := openParticipant(h.node, greenbank, nil)
+	n := Node{Metrics: noMetrics{}, Node: connect.Node{
+		Loaded: &config.Loaded{}, Log: slog.New(slog.DiscardHandler), Expiries: &connect.Expiries{},
+		WatchExpiry: func(string, func() time.Time) {},
+		OnStop:      func(_ string, stop func(context.Context) error) { t.Cleanup(func() { _ = stop(context.Background()) }) },
+	}}
+	p, err := Open(n, greenbank)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -58,13 +70,13 @@ func TestAHubThatWantsACertificateGetsTheTenants(t *testing.T) {
 	}
 	authority.Issue(t, certificatetest.Options{Name: "greenbank 2027"}).Write(t, folder, authority)
 	testkit.Contains(t, "greenbank 2027", called)
-	if seen := h.expiries.read(t.Context()); len(seen) != 1 || !seen[0].Expires.Equal(shown.Leaf.NotAfter) {
+	if seen := n.Expiries.Read(t.Context()); len(seen) != 1 || !seen[0].Expires.Equal(shown.Leaf.NotAfter) {
 		t.Errorf("the switch's certificate is listed as %+v", seen)
 	}
 
 	greenbank.Mojaloop.TLS.CA = filepath.Join(folder, "somebody.crt")
 	certificatetest.Replace(t, greenbank.Mojaloop.TLS.CA, certificatetest.NewAuthority(t, "somebody").PEM())
-	stranger, err := openParticipant(h.node, greenbank, nil)
+	stranger, err := Open(n, greenbank)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -12,17 +12,19 @@ import (
 	"github.com/payhub/payhub/connectors/rail/mtn"
 	"github.com/payhub/payhub/hub/internal/config/netconf"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
+	"github.com/payhub/payhub/hub/internal/connect"
 )
 
-func openHTTPRail(e RailEntry, r tenant.Rail) (rail.Rail, error) {
+// HTTP is the kind http.
+func HTTP(e Entry, r tenant.Rail) (rail.Rail, error) {
 	adapter := tenant.AccountSystem{URL: r.URL, OAuth: r.OAuth, Scopes: r.Scopes, TLS: r.TLS, Limits: r.Limits}
-	client, tokenClient, err := adapterClients(e.node, e.Tenant, "rail "+e.ID+" of "+e.Tenant, adapter)
+	client, tokenClient, err := e.Node.AdapterClients(e.Tenant, "rail "+e.ID+" of "+e.Tenant, adapter)
 	if err != nil {
 		return nil, err
 	}
 	return railhttp.New(railhttp.Options{
-		URL: r.URL, HTTP: client, OAuth: clientCredentials(adapter), TokenHTTP: tokenClient,
-		Log: e.node.log.With("tenant", e.Tenant, "rail", e.ID),
+		URL: r.URL, HTTP: client, OAuth: connect.ClientCredentials(adapter), TokenHTTP: tokenClient,
+		Log: e.Node.Log.With("tenant", e.Tenant, "rail", e.ID),
 	})
 }
 
@@ -32,12 +34,12 @@ type connection struct {
 	Limits netconf.Limits       `koanf:"limits" setting:"public"`
 }
 
-func (c connection) client(e RailEntry, address string) (*http.Client, error) {
+func (c connection) client(e Entry, address string) (*http.Client, error) {
 	if address == "" {
 		return nil, errors.New("url is required")
 	}
 	provider := tenant.AccountSystem{URL: address, TLS: c.TLS, Limits: c.Limits}
-	client, _, err := adapterClients(e.node, e.Tenant, "rail "+e.ID+" of "+e.Tenant, provider)
+	client, _, err := e.Node.AdapterClients(e.Tenant, "rail "+e.ID+" of "+e.Tenant, provider)
 	return client, err
 }
 
@@ -46,8 +48,9 @@ type mpesaRail struct {
 	Connection     connection `koanf:",squash"`
 }
 
-func openMPESARail(e RailEntry, s mpesaRail) (rail.Rail, error) {
-	if e.node.Callbacks.URL == "" && !e.node.dev {
+// MPESA is the kind mpesa.
+func MPESA(e Entry, s mpesaRail) (rail.Rail, error) {
+	if e.Node.Callbacks.URL == "" && !e.Node.IsDev {
 		return nil, errors.New("M-PESA gives its results in callbacks: set callbacks.url")
 	}
 	if err := checkSoleUser(e, s.Settings); err != nil {
@@ -57,15 +60,15 @@ func openMPESARail(e RailEntry, s mpesaRail) (rail.Rail, error) {
 	if err != nil {
 		return nil, err
 	}
-	return mpesa.NewSharing(s.Settings, client, e.node.darajaTokens)
+	return mpesa.NewSharing(s.Settings, client, e.Tokens)
 }
 
 // checkSoleUser rejects a paybill whose shortcode also prompts elsewhere in this hub. Its confirmations would credit those prompts again.
-func checkSoleUser(e RailEntry, s mpesa.Settings) error {
+func checkSoleUser(e Entry, s mpesa.Settings) error {
 	if !s.C2B {
 		return nil
 	}
-	for i, t := range e.node.Hub.Tenants {
+	for i, t := range e.Node.Hub.Tenants {
 		if t.MPESA.URL != "" && t.MPESA.Shortcode == s.Shortcode {
 			return fmt.Errorf("the key mpesa of tenant %s has the same shortcode: remove it, and give this rail the passkey", t.ID)
 		}
@@ -74,7 +77,7 @@ func checkSoleUser(e RailEntry, s mpesa.Settings) error {
 			if own && len(r.IncomingKeys) == 0 {
 				return errors.New("c2b needs incomingKeys, the first of which is the secret in the registered addresses")
 			}
-			if !own && r.Kind == "mpesa" && fmt.Sprint(e.node.RailSettings(i, j)["shortcode"]) == s.Shortcode {
+			if !own && r.Kind == "mpesa" && fmt.Sprint(e.Node.RailSettings(i, j)["shortcode"]) == s.Shortcode {
 				return fmt.Errorf("the rail %s of tenant %s has the same shortcode: use one rail for a shortcode with c2b", r.ID, t.ID)
 			}
 		}
@@ -87,7 +90,8 @@ type mtnRail struct {
 	Connection   connection `koanf:",squash"`
 }
 
-func openMTNRail(e RailEntry, s mtnRail) (rail.Rail, error) {
+// MTN is the kind mtn.
+func MTN(e Entry, s mtnRail) (rail.Rail, error) {
 	client, err := s.Connection.client(e, s.URL)
 	if err != nil {
 		return nil, err
@@ -100,7 +104,8 @@ type gsmaRail struct {
 	Connection    connection `koanf:",squash"`
 }
 
-func openGSMARail(e RailEntry, s gsmaRail) (rail.Rail, error) {
+// GSMA is the kind gsma.
+func GSMA(e Entry, s gsmaRail) (rail.Rail, error) {
 	client, err := s.Connection.client(e, s.URL)
 	if err != nil {
 		return nil, err

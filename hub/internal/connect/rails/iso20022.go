@@ -15,7 +15,8 @@ type iso20022Rail struct {
 	Connection        connection `koanf:",squash"`
 }
 
-func openISO20022Rail(e RailEntry, s iso20022Rail) (_ rail.Rail, err error) {
+// ISO20022 is the kind iso20022.
+func ISO20022(e Entry, s iso20022Rail) (_ rail.Rail, err error) {
 	options := iso20022.Options{Now: time.Now}
 	if s.HTTPS.URL == "" {
 		if s.Connection.TLS.On() || s.Connection.Limits != (netconf.Limits{}) {
@@ -25,7 +26,7 @@ func openISO20022Rail(e RailEntry, s iso20022Rail) (_ rail.Rail, err error) {
 	}
 	bank := tenant.AccountSystem{URL: s.HTTPS.URL, TLS: s.Connection.TLS, Limits: s.Connection.Limits}
 	bank.OAuth.TokenURL, bank.OAuth.ClientID = s.HTTPS.OAuth.TokenURL, s.HTTPS.OAuth.ClientID
-	options.HTTP, options.TokenHTTP, err = adapterClients(e.node, e.Tenant, "rail "+e.ID+" of "+e.Tenant, bank)
+	options.HTTP, options.TokenHTTP, err = e.Node.AdapterClients(e.Tenant, "rail "+e.ID+" of "+e.Tenant, bank)
 	if err != nil {
 		return nil, err
 	}

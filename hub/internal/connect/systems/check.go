@@ -4,11 +4,9 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"io"
 	"maps"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/ams/fineract"
@@ -18,34 +16,32 @@ import (
 	"github.com/payhub/payhub/internal/platform/failure"
 )
 
-// Finding is one result of CheckAccountSystem.
+// Finding is one result of [Opener.Check].
 type Finding = fineract.Finding
 
-// CheckAccountSystem reads a tenant's account systems and reports what would make payments fail. Of a kind other than fineract it checks
+// Check reads a tenant's account systems and reports what would make payments fail. Of a kind other than fineract it checks
 // only that it responds.
-func CheckAccountSystem(ctx context.Context, loaded *config.Loaded, id string) (findings []Finding, err error) {
-	ids := tenant.IDs(loaded.Hub.Tenants)
+func (n Opener) Check(ctx context.Context, id string) (findings []Finding, err error) {
+	ids := tenant.IDs(n.Hub.Tenants)
 	i := slices.Index(ids, id)
 	if i < 0 {
 		return nil, failure.Usage("ams check", fmt.Sprintf("the configuration has no tenant %q", id),
 			"hub.tenants has: "+cmp.Or(strings.Join(ids, ", "), "none"))
 	}
-	t := loaded.Hub.Tenants[i]
+	t := n.Hub.Tenants[i]
 	isLedger := cmp.Or(t.AccountSystem.Kind, "ledger") == "ledger"
 	if isLedger && len(t.AccountSystems) == 0 {
 		return nil, failure.Usage("ams check", "tenant "+id+" has the built-in ledger, which needs no setup",
 			"payhub health shows whether it is open")
 	}
-	h := newHost(newProcess(Options{Config: loaded, Log: io.Discard}), nil)
-	defer func() { _ = h.stop(time.Second) }() // it only closes what the check opened
 	if !isLedger {
-		if findings, err = checkSystem(ctx, h.node, t); err != nil {
+		if findings, err = checkSystem(ctx, n, t); err != nil {
 			return nil, failure.Usage("configuration", "hub.tenants: "+id+": accountSystem: "+err.Error(), "")
 		}
 	}
 	for _, s := range t.AccountSystems {
 		// The fee and suspense accounts are at the default system, so they are left out.
-		found, err := checkSystem(ctx, h.node, tenant.Tenant{ID: t.ID, Rails: t.Rails}.With(s))
+		found, err := checkSystem(ctx, n, tenant.Tenant{ID: t.ID, Rails: t.Rails}.With(s))
 		if err != nil {
 			return nil, failure.Usage("configuration", "hub.tenants: "+id+": accountSystems: "+s.ID+": "+err.Error(), "")
 		}
@@ -57,15 +53,15 @@ func CheckAccountSystem(ctx context.Context, loaded *config.Loaded, id string) (
 	return findings, nil
 }
 
-func checkSystem(ctx context.Context, n *node, t tenant.Tenant) ([]Finding, error) {
+func checkSystem(ctx context.Context, n Opener, t tenant.Tenant) ([]Finding, error) {
 	if t.AccountSystem.Kind == "fineract" {
 		return checkFineract(ctx, n, t)
 	}
 	return checkHealth(ctx, n, t)
 }
 
-func checkHealth(ctx context.Context, n *node, t tenant.Tenant) ([]Finding, error) {
-	system, err := openAccountSystem(n, t, guard.NewMemory(), nil)
+func checkHealth(ctx context.Context, n Opener, t tenant.Tenant) ([]Finding, error) {
+	system, err := n.Open(t, guard.NewMemory(), nil)
 	if err != nil {
 		return nil, err
 	}
@@ -78,16 +74,16 @@ func checkHealth(ctx context.Context, n *node, t tenant.Tenant) ([]Finding, erro
 	return []Finding{{Subject: "health", Severity: fineract.OK, Found: "the account system responds"}}, nil
 }
 
-func checkFineract(ctx context.Context, n *node, t tenant.Tenant) ([]Finding, error) {
-	settings, err := accountSystemSettings(n, t)
+func checkFineract(ctx context.Context, n Opener, t tenant.Tenant) ([]Finding, error) {
+	settings, err := n.settingsOf(t)
 	if err != nil {
 		return nil, err
 	}
-	a, err := decode[tenant.AccountSystem](settings)
-	if err != nil {
+	var a tenant.AccountSystem
+	if err := config.Object(settings, &a); err != nil {
 		return nil, err
 	}
-	options, err := fineractOptions(Tenant{ID: t.ID, node: n}, a)
+	options, err := fineractOptions(Tenant{ID: t.ID, Node: n.Node}, a)
 	if err != nil {
 		return nil, err
 	}

@@ -87,8 +87,8 @@ func pauseMetric(engine *enginenode.Node) prometheus.Collector {
 	})
 }
 
-// ExpiryMetric reports when a certificate expires. It has no sample while notAfter returns zero.
-func ExpiryMetric(use string, notAfter func() time.Time) prometheus.Collector {
+// expiryMetric reports when a certificate expires. It has no sample while notAfter returns zero.
+func expiryMetric(use string, notAfter func() time.Time) prometheus.Collector {
 	return newCollector("", prometheus.Labels{"use": use}, []metric{{
 		"payhub_certificate_expiry_timestamp_seconds", "When a certificate in force expires, in seconds since 1970.", prometheus.GaugeValue,
 	}}, func() []sample {
@@ -130,4 +130,9 @@ func (t *Telemetry) WatchEngine(engine *enginenode.Node) {
 	if t.config.Backup.Store != "" && t.config.Backup.Interval > 0 {
 		t.Metrics.MustRegister(backupMetric(engine))
 	}
+}
+
+// WatchExpiry exports the end of a certificate. Only the first one of a use counts, because two parts may call the same host.
+func (t *Telemetry) WatchExpiry(use string, notAfter func() time.Time) {
+	_ = t.Metrics.Register(expiryMetric(use, notAfter))
 }
