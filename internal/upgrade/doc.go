@@ -1,2 +1,2 @@
-// Package upgrade has what only a hub with the data or the settings of an earlier release needs. Only the start of a server imports it.
+// Package upgrade has what only a hub with the data or the settings of an earlier release needs.
 package upgrade

@@ -170,7 +170,7 @@ var layers = []layer{
 	{"hub/internal/operators/action/migration", []string{"engine/bpmn", "engine/element", "engine/record", "internal/ops"}},
 	hubFolder("connect"),
 	hubFolder("dev", "engine", "internal/auth", "internal/sim"),
-	hubFolder("phee", "engine/bpmn", "internal/auth", "internal/sim"),
+	hubFolder("phee", "engine/bpmn", "internal/auth", "internal/sim", "internal/upgrade"),
 	hubFolder("server", "engine", "exporter", "internal"),
 	{"hub/internal/cli", []string{everything}},
 	cliPackage("kit", "actiontext"),

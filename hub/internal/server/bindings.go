@@ -129,7 +129,7 @@ func (b *bindings) obstacles(ctx context.Context, t tenant.Tenant) (reasons []st
 	if err := b.starter.CheckUpToDate(t.ID); err != nil {
 		reasons = append(reasons, err.Error())
 	}
-	for _, purpose := range retiredPurposes {
+	for _, purpose := range tenant.Purposes() {
 		if unbound, is := errors.AsType[*hooks.BindingError](b.starter.RequireBinding(ctx, t, purpose)); is {
 			reasons = append(reasons, unbound.Reason)
 		}

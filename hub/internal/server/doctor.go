@@ -27,8 +27,8 @@ func (x examiner) examine(ctx context.Context, cluster *backoffice.Cluster) back
 			return append(x.generations.root.expiries.Read(ctx), x.expiries.Read(ctx)...)
 		},
 		Reported: slices.Concat(
-			setupFindings(x.process), supersededProviders(x.Hub.Tenants), settingsFindings(x.node), x.overdueJobs(), lostRecords(x.node)),
-		Checks: []examine.Check{x.flowsWithoutLegs, func(ctx context.Context) []doctor.Finding { return driftFindings(ctx, x.process) }},
+			setupFindings(x.process), settingsFindings(x.node), x.overdueJobs(), lostRecords(x.node)),
+		Checks: []examine.Check{x.outdatedFlows, func(ctx context.Context) []doctor.Finding { return driftFindings(ctx, x.process) }},
 	}
 	if x.bindings != nil {
 		opened := x.safeguards()

@@ -27,7 +27,7 @@ func openIntake(h *Host, tenants *tenant.Directory, models *deployed.Models) err
 		return systems(tenant)
 	}}
 	h.starter.OwnCustomer, h.starter.SchemeNames = customers.IsOwn, customers.SchemeNames
-	h.starter.RequireBinding = requireBinding(h)
+	h.starter.RequireBinding = requireBinding(h, tenants)
 	h.starter.Outdated = h.Outdated
 	rails, err := h.rails()
 	if err != nil {

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 	"os"
@@ -12,12 +13,14 @@ import (
 	"github.com/payhub/payhub/hub/internal/config/netconf"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/operators/backoffice"
+	"github.com/payhub/payhub/hub/internal/operators/doctor"
 	"github.com/payhub/payhub/hub/internal/operators/recovery"
 	"github.com/payhub/payhub/hub/internal/orders/inbox"
 	"github.com/payhub/payhub/hub/internal/phee/decisions"
 	"github.com/payhub/payhub/hub/internal/phee/flowend"
 	"github.com/payhub/payhub/hub/internal/phee/lateresults"
 	"github.com/payhub/payhub/hub/internal/phee/restore"
+	"github.com/payhub/payhub/hub/internal/phee/retired"
 	pheeworkers "github.com/payhub/payhub/hub/internal/phee/workers"
 	"github.com/payhub/payhub/hub/internal/server/telemetry"
 	"github.com/payhub/payhub/internal/ops"
@@ -26,6 +29,7 @@ import (
 	"github.com/payhub/payhub/internal/phee/observer"
 	"github.com/payhub/payhub/internal/platform/periodic"
 	"github.com/payhub/payhub/internal/platform/signature"
+	"github.com/payhub/payhub/internal/upgrade"
 )
 
 // This file puts the code for payments without legs in place. That code is in hub/internal/phee.
@@ -154,4 +158,26 @@ func declaredMoneyJobs(tenants *tenant.Directory) (jobTypes []string) {
 		}
 	}
 	return jobTypes
+}
+
+// requireBinding returns [intake.Starter.RequireBinding].
+func requireBinding(h *Host, tenants *tenant.Directory) func(context.Context, tenant.Tenant, string) error {
+	g := retired.Guard{Tenants: tenants, ChoseLegs: h.Retired[upgrade.DefaultFlows] != "", ServesJobs: hasAccountSystems(h)}
+	if h.isMocked() {
+		return g.RequireBinding
+	}
+	client := cmp.Or(h.workers.polling, h.Client)
+	g.Watch, _ = keep(h.node, "retired flows", func(process) (*retired.Watch, error) {
+		return retired.NewWatch(client, h.generations.store, h.archive.Keeps), nil
+	})
+	h.poll(retired.RefreshInterval, func(ctx context.Context) {
+		if err := g.Refresh(ctx); err != nil {
+			h.log.Debug("the deployed flows cannot be read", "error", err)
+		}
+	})
+	return g.RequireBinding
+}
+
+func (x examiner) outdatedFlows(ctx context.Context) []doctor.Finding {
+	return append(retired.DiagnoseProviders(x.Hub.Tenants), retired.DiagnoseFlows(ctx, x.store)...)
 }

@@ -7,7 +7,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/payhub/payhub/engine/cluster"
 	"github.com/payhub/payhub/engine/core"
 	"github.com/payhub/payhub/engine/dataformat"
 	"github.com/payhub/payhub/engine/record"
@@ -89,18 +88,6 @@ func (e *engine) lookup(request core.LookupRequest) core.Lookup {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	return e.core.Lookup(request)
-}
-
-// latest returns the latest version of each process that is deployed.
-func (e *engine) latest(ids []string) (found []cluster.LatestProcess) {
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	for _, id := range ids {
-		if p := e.core.LatestProcess(id); p != nil {
-			found = append(found, cluster.LatestProcess{ID: id, Version: p.Version, ResourceName: p.ResourceName, Checksum: p.Checksum})
-		}
-	}
-	return found
 }
 
 func document(variables any) (record.Document, error) {

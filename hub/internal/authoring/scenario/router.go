@@ -130,14 +130,5 @@ func (router) OnJobsAvailable(func(string)) {}
 // AwaitJobs implements gateway.Router.
 func (router) AwaitJobs(string) {}
 
-// Query implements gateway.Router. It serves only cluster.LatestProcesses, by which the hub finds a changed copy of a retired flow.
-func (r router) Query(_ context.Context, _ int32, name string, request []byte) ([]byte, error) {
-	if name != "latest" {
-		return nil, errNotInCase
-	}
-	var ids []string
-	if err := json.Unmarshal(request, &ids); err != nil {
-		return nil, err
-	}
-	return json.Marshal(r.run.engine.latest(ids))
-}
+// Query implements gateway.Router.
+func (router) Query(context.Context, int32, string, []byte) ([]byte, error) { return nil, errNotInCase }

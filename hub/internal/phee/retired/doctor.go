@@ -1,4 +1,4 @@
-package server
+package retired
 
 import (
 	"context"
@@ -14,15 +14,15 @@ import (
 	"github.com/payhub/payhub/internal/upgrade"
 )
 
-// flowsWithoutLegs warns of each user's flow whose latest version moves money with ams.* jobs.
-func (x examiner) flowsWithoutLegs(ctx context.Context) (findings []doctor.Finding) {
-	if x.store == nil {
+// DiagnoseFlows warns of each user's flow whose latest version moves money with ams.* jobs.
+func DiagnoseFlows(ctx context.Context, store *ops.Store) (findings []doctor.Finding) {
+	if store == nil {
 		return nil
 	}
 	report := func(level, problem, fix string) {
 		findings = append(findings, doctor.Finding{Check: "flows-without-legs", Level: level, Problem: problem + ".", Fix: fix})
 	}
-	latest, err := latestDefinitions(ctx, x.store, "")
+	latest, err := latestDefinitions(ctx, store)
 	if err != nil {
 		report(doctor.Error, "This could not be checked: "+err.Error(), "Fix the cause, and check again.")
 	}
@@ -43,10 +43,10 @@ func (x examiner) flowsWithoutLegs(ctx context.Context) (findings []doctor.Findi
 	return findings
 }
 
-// latestDefinitions reads the latest version of a process with its text, or those of all processes if the id is empty.
-func latestDefinitions(ctx context.Context, store *ops.Store, id string) (latest []ops.Definition, _ error) {
+// latestDefinitions reads the latest version of each process, with its text.
+func latestDefinitions(ctx context.Context, store *ops.Store) (latest []ops.Definition, _ error) {
 	for page := (ops.Page{Limit: 1000}); ; {
-		found, err := store.Definitions(ctx, ops.DefinitionFilter{ProcessID: id, Latest: true}, page)
+		found, err := store.Definitions(ctx, ops.DefinitionFilter{Latest: true}, page)
 		if err != nil {
 			return nil, err
 		}
@@ -63,8 +63,8 @@ func latestDefinitions(ctx context.Context, store *ops.Store, id string) (latest
 	}
 }
 
-// supersededProviders names the rail that replaces each of the tenant keys gsma and mpesa.
-func supersededProviders(tenants []tenant.Tenant) (findings []doctor.Finding) {
+// DiagnoseProviders names the rail that replaces each of the tenant keys gsma and mpesa.
+func DiagnoseProviders(tenants []tenant.Tenant) (findings []doctor.Finding) {
 	for _, t := range tenants {
 		for _, provider := range []struct{ key, url string }{{"gsma", t.GSMA.URL}, {"mpesa", t.MPESA.URL}} {
 			if provider.url == "" {
