@@ -1,4 +1,4 @@
-package request_test
+package refunds_test
 
 import (
 	"encoding/json"
