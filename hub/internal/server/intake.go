@@ -42,6 +42,7 @@ func openIntake(h *Host, tenants *tenant.Directory, models *deployed.Models) err
 		Log: slog.New(sdk.Masking(h.log.Handler(), "transactionId")),
 	}
 	h.intake.Imports = imported.Store{Engine: h.Client, Tenants: importers(h.Hub.Tenants)}
+	wrapIntake(h)
 	h.workers.serve("hooks", hooks.Handlers(h.Client, h.now, listedAttributes(h)))
 	return nil
 }

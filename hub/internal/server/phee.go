@@ -16,11 +16,16 @@ import (
 	"github.com/payhub/payhub/hub/internal/operators/doctor"
 	"github.com/payhub/payhub/hub/internal/operators/recovery"
 	"github.com/payhub/payhub/hub/internal/orders/inbox"
+	"github.com/payhub/payhub/hub/internal/orders/intake"
+	"github.com/payhub/payhub/hub/internal/orders/request"
 	"github.com/payhub/payhub/hub/internal/phee/decisions"
 	"github.com/payhub/payhub/hub/internal/phee/flowend"
 	"github.com/payhub/payhub/hub/internal/phee/lateresults"
+	"github.com/payhub/payhub/hub/internal/phee/reader"
+	"github.com/payhub/payhub/hub/internal/phee/refunds"
 	"github.com/payhub/payhub/hub/internal/phee/restore"
 	"github.com/payhub/payhub/hub/internal/phee/retired"
+	"github.com/payhub/payhub/hub/internal/phee/starter"
 	pheeworkers "github.com/payhub/payhub/hub/internal/phee/workers"
 	"github.com/payhub/payhub/hub/internal/server/telemetry"
 	"github.com/payhub/payhub/internal/ops"
@@ -107,6 +112,16 @@ var WrapRecoverer recovery.Wrapper = restore.Wrap
 
 // wrapLateResults lets the inbox judge the late messages of payments without legs.
 func wrapLateResults() inbox.Option { return inbox.WrapLateResults(lateresults.Wrap) }
+
+// wrapIntake lets the intake start, read and refund payments without legs.
+func wrapIntake(h *Host) {
+	h.starter.Launcher = &starter.Launcher{Next: h.starter, Tenants: h.intake.Tenants}
+	h.intake.Reader, h.intake.Refunder = reader.Reader{Next: intake.JournalReader{}}, refunds.Numbered{Next: intake.BookRefunder{}}
+}
+
+func refundChecker(h *Host) request.Checker {
+	return refunds.Checker{Next: request.BookChecker{Orders: h.intake}, Orders: h.intake}
+}
 
 // describeAccountSystemJobs returns the handlers of the ams.* jobs, for their description only.
 func describeAccountSystemJobs() []sdk.Handler { return jobs.Handlers(nil) }

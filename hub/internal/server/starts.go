@@ -1,7 +1,6 @@
 package server
 
 import (
-	"slices"
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
@@ -28,8 +27,11 @@ func serveStarts(h *Host, models *deployed.Models) error {
 			return h.Operations.Store != "none" && (kept == 0 || h.now().Sub(from) < kept)
 		}
 	}
-	requests := request.Handlers(h.starter, h.intake.Tenants, h.intake.Archive, service)
-	h.workers.serve("requests", slices.Concat(requests, service.Handlers(), []sdk.Handler{asks.Handler(h.Client)}))
+	requests := []sdk.Handler{
+		request.StartHandler(h.starter, h.intake.Tenants, h.intake.Archive, service), request.CheckHandler(refundChecker(h)),
+		asks.Handler(h.Client),
+	}
+	h.workers.serve("requests", append(requests, service.Handlers()...))
 	return nil
 }
 

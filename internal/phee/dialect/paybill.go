@@ -11,9 +11,6 @@ import (
 	"net/url"
 )
 
-// ErrNoValidator means that the tenant's settings have no connector for an account system.
-var ErrNoValidator = errors.New("names no account system in the tenant's paymentHubEE.validators")
-
 const maxValidation = 64 << 10
 
 var validatorClient = &http.Client{CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
@@ -21,9 +18,6 @@ var validatorClient = &http.Client{CheckRedirect: func(*http.Request, []*http.Re
 // ValidatePaybill passes a paybill's validation to the connector of an account system, and returns its response. The address comes from
 // the settings alone.
 func (s *Settings) ValidatePaybill(ctx context.Context, tenant, ams string, body []byte) (json.RawMessage, error) {
-	if s.Validators[ams] == "" {
-		return nil, ErrNoValidator
-	}
 	address, err := url.JoinPath(s.Validators[ams], "api/v1/paybill/validate", ams)
 	if err != nil {
 		return nil, err

@@ -5,11 +5,14 @@ package dialect
 import (
 	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/phee/observer"
 )
 
 // Settings are those of a tenant that keeps Payment Hub EE's connectors or callers.
@@ -72,6 +75,26 @@ func (s *Settings) Transaction(request []byte, tenant string) map[string]any {
 	v := s.common(request)
 	v["channelRequest"], v["accountHoldingInstitutionId"] = string(request), tenant
 	return v
+}
+
+// repeatedData are the entries of a paybill's customData that repeat the request. The flow gets the values that the hub has checked.
+var repeatedData = []string{contract.VarTenant, "clientCorrelationId", "currency"}
+
+// AddDatum adds an entry of a GSMA transaction's customData to its variables, and reports whether it marks a paybill. isOwn knows the
+// variables that the hub sets. An error continues a sentence that begins with the entry's name.
+func (*Settings) AddDatum(variables map[string]any, key string, value json.RawMessage, isOwn func(string) bool) (isPaybill bool, _ error) {
+	switch {
+	case slices.Contains(repeatedData, key):
+		return false, nil
+	case key == observer.VarConfirmation && string(value) != "false":
+		return false, errors.New("must be false: only the provider confirms a payment")
+	case key == observer.VarConfirmation:
+		isPaybill = true
+	case key != "initiatorFspId" && (observer.IsReserved(key) || isOwn(key)): // That one is a paybill's short code.
+		return false, errors.New("would replace a variable of the hub: give it another key")
+	}
+	variables[key] = value
+	return isPaybill, nil
 }
 
 func jsonText(value any) string {

@@ -26,6 +26,8 @@ import (
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/internal/orders/payroll"
+	"github.com/payhub/payhub/hub/internal/phee/reader"
+	"github.com/payhub/payhub/hub/internal/phee/refunds"
 	"github.com/payhub/payhub/internal/testkit"
 )
 
@@ -88,6 +90,7 @@ func newHubAt(t testing.TB, now func() time.Time, options ...api.Option) *hub {
 	h := &hub{TB: t, engine: e, client: client, mux: http.NewServeMux(), log: &bytes.Buffer{}}
 	options = append([]api.Option{api.Logger(slog.New(slog.NewTextHandler(h, nil))), api.Patience(testkit.Timeout)}, options...)
 	h.orders = &intake.Service{Engine: client, Tenants: tenants, Now: now, Log: slog.New(slog.NewTextHandler(h, nil))}
+	h.orders.Reader, h.orders.Refunder = reader.Reader{Next: intake.JournalReader{}}, refunds.Numbered{Next: intake.BookRefunder{}}
 	newAPI(client, h.orders, options...).Register(h.mux)
 	return h
 }

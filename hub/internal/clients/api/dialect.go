@@ -5,13 +5,9 @@ import (
 	"encoding/json"
 	"errors"
 	"net/http"
-	"slices"
 
-	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
-	"github.com/payhub/payhub/internal/phee/dialect"
-	"github.com/payhub/payhub/internal/phee/observer"
 	"github.com/payhub/payhub/internal/platform/signature"
 )
 
@@ -42,24 +38,18 @@ func noFile() *Problem {
 	return p
 }
 
-// repeatedData are the entries of a paybill's customData that repeat the request. The flow gets the values that the hub has checked.
-var repeatedData = []string{contract.VarTenant, "clientCorrelationId", "currency"}
-
 // addDialect gives the flow of a GSMA transaction each entry of its customData as a variable.
 func addDialect(in *posted, o *intake.Order) {
-	variables := in.caller.PaymentHubEE.Dialect().Transaction(in.body, in.caller.ID)
+	site := in.caller.PaymentHubEE.Dialect()
+	variables := site.Transaction(in.body, in.caller.ID)
 	for _, d := range o.Channel.CustomData {
-		switch {
-		case slices.Contains(repeatedData, d.Key):
-			continue
-		case d.Key == observer.VarConfirmation && string(d.Value) != "false":
-			in.mistakes.add(codeFormat, "customData."+d.Key, "must be false: only the provider confirms a payment")
-		case d.Key == observer.VarConfirmation:
-			o.Channel.Paybill, o.Via = true, cmp.Or(o.Via, in.caller.ID)
-		case d.Key != "initiatorFspId" && intake.IsOwnVariable(d.Key): // That one is a paybill's short code.
-			in.mistakes.add(codeFormat, "customData."+d.Key, "would replace a variable of the hub: give it another key")
+		isPaybill, err := site.AddDatum(variables, d.Key, d.Value, intake.IsOwnVariable)
+		if err != nil {
+			in.mistakes.add(codeFormat, "customData."+d.Key, "%v", err)
 		}
-		variables[d.Key] = d.Value
+		if isPaybill {
+			o.Channel.Paybill, o.Via = true, cmp.Or(o.Via, in.caller.ID)
+		}
 	}
 	o.Channel.Dialect = variables
 }
@@ -76,11 +66,13 @@ func (a *API) validatePaybill(r *http.Request, caller tenant.Tenant) reply {
 	if p != nil {
 		return refuse(p)
 	}
-	verdict, err := caller.PaymentHubEE.Dialect().ValidatePaybill(r.Context(), caller.ID, r.Header.Get(headerAMS), body)
-	switch {
-	case errors.Is(err, dialect.ErrNoValidator):
-		return refuse(problem(http.StatusBadRequest, codeFormat, headerAMS+" "+err.Error()).at(headerAMS))
-	case err != nil:
+	site, ams := caller.PaymentHubEE.Dialect(), r.Header.Get(headerAMS)
+	if site.Validators[ams] == "" {
+		const reason = headerAMS + " names no account system in the tenant's paymentHubEE.validators"
+		return refuse(problem(http.StatusBadRequest, codeFormat, reason).at(headerAMS))
+	}
+	verdict, err := site.ValidatePaybill(r.Context(), caller.ID, ams, body)
+	if err != nil {
 		p = problem(http.StatusServiceUnavailable, codeUnreachable, "the account system's connector has not validated the account")
 		p.cause = err
 		return refuse(p)

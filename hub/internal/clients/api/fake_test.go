@@ -55,7 +55,7 @@ type instance struct {
 type directStarter struct{ *sdk.Client }
 
 func (s directStarter) Start(ctx context.Context, r intake.Request) (sdk.Instance, bool, error) {
-	return s.CreateOnce(ctx, r.Unprepared())
+	return s.CreateOnce(ctx, r.Once)
 }
 
 func (directStarter) CheckRecovered(context.Context) error { return nil }

@@ -9,6 +9,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
+	"github.com/payhub/payhub/hub/internal/orders/intake"
 )
 
 // Exchange is what a payment in another currency takes and gives. Before Agreed no money moves.
@@ -20,17 +21,13 @@ type Exchange struct {
 	Agreed     bool            `json:"agreed"`
 }
 
-// exchangeOf reads the exchange of a payment; nil when it has none.
-func exchangeOf(variables []byte) *Exchange {
-	var v struct {
-		Exchange *contract.Exchange `json:"exchange"`
-		Consent  contract.Result    `json:"consent"`
-	}
-	if json.Unmarshal(variables, &v) != nil || v.Exchange == nil {
+// exchangeOf returns the exchange that a payment's flow has made itself; nil if there is none.
+func exchangeOf(s intake.Statement) *Exchange {
+	x := s.Exchange
+	if x == nil {
 		return nil
 	}
-	x := v.Exchange
-	return &Exchange{Source: x.Source, Target: x.Target, Rate: x.Rate, Expiration: x.Expiration, Agreed: v.Consent.Outcome == contract.Done}
+	return &Exchange{Source: x.Source, Target: x.Target, Rate: x.Rate, Expiration: x.Expiration, Agreed: s.IsAgreed}
 }
 
 // consentTransfer serves POST /channel/transfer/{transactionId}/consent: the payer agrees to the rate of a payment in another currency,

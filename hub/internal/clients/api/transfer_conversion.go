@@ -9,8 +9,8 @@ import (
 	"github.com/payhub/payhub/internal/payment"
 )
 
-// conversionOf returns nil until a payment with legs can take the consent to its conversion, because callers consent as soon as they
-// see it. The numbers have no trailing zeros, as in a flow without legs.
+// conversionOf returns nil until a payment can take the consent to its conversion, because callers consent as soon as they
+// see it. The numbers have no trailing zeros, like those of FSPIOP.
 func conversionOf(p *payment.Payment) *Exchange {
 	if !p.Terms.Converts() || p.Draft.AskedAt == 0 {
 		return nil

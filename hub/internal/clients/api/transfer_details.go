@@ -2,6 +2,7 @@ package api
 
 import (
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/internal/payment"
 )
 
@@ -62,15 +63,12 @@ type RefundState struct {
 	State         string          `json:"transferState"`
 }
 
-func detailsOf(p *payment.Payment) *TransferDetails {
+func detailsOf(s intake.Statement) *TransferDetails {
+	p := s.Payment
 	d := &TransferDetails{
 		Amount: p.Terms.Amount, Payer: PartyRef{p.Terms.Payer}, Payee: PartyRef{p.Terms.Payee}, References: p.ProviderReferences(),
 	}
-	var lines []payment.Line
-	if p.Inferred == nil { // callers get no legs that were only inferred
-		lines = p.Statement()
-	}
-	for _, l := range lines {
+	for _, l := range s.Lines {
 		d.Legs = append(d.Legs, Leg{
 			ID: l.ID, Side: string(l.Side), Role: string(l.Role), Amount: l.Amount, Tenant: l.Tenant, Rail: l.Rail,
 			State: string(l.State), ProviderReference: l.ProviderReference,
@@ -83,6 +81,10 @@ func detailsOf(p *payment.Payment) *TransferDetails {
 	for _, r := range payment.ReturnLines(p) {
 		shown := Return{ID: r.ID, TransactionID: r.TransactionID, Amount: r.Amount, State: string(r.State), Reason: r.Reason}
 		d.Returns = append(d.Returns, shown)
+	}
+	for _, r := range s.Refunds {
+		state, _ := channelState(r.Status)
+		d.Refunds = append(d.Refunds, RefundState{r.ID, r.Amount, state})
 	}
 	for _, fee := range p.Fees() {
 		d.Fees = append(d.Fees, Fee{Bearer: fee.Bearer, Amount: fee.Amount})

@@ -73,15 +73,11 @@ func (a *API) oldPayment(ctx context.Context, tenantID, id string) (Transfer, er
 	p := old.Payment
 	t := Transfer{TransactionID: id, TransferID: id, ClientRefID: old.ClientRef, CompletedAt: timestamp(old.CompletedAt())}
 	t.State, t.Error = channelState(p.Status())
-	t.TransferDetails = detailsOf(p)
-	if p.Inferred != nil {
-		return t, nil
+	orders := a.intake()
+	statement, err := orders.Reader.Statement(ctx, orders, p, sdk.InstanceView{})
+	if err == nil {
+		t.TransferDetails = detailsOf(statement)
 	}
-	book, err := a.intake().Refunds().OfRecorded(ctx, p)
-	if err != nil {
-		return t, err
-	}
-	t.TransferDetails, err = detailsWithSequels(ctx, book)
 	return t, err
 }
 
@@ -136,7 +132,7 @@ func (a *API) payerOfLostRequest(ctx context.Context, tenantID, id string) (stri
 		if err != nil {
 			return "", err
 		}
-		if p := paid.WithLegs; p != nil && p.Terms.PayeeTenant == tenantID && p.Terms.RefundOf == "" {
+		if t := paid.Payment.Terms; t.PayeeTenant == tenantID && t.RefundOf == "" {
 			return other.ID, nil
 		}
 	}

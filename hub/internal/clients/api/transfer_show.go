@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net/http"
@@ -11,11 +12,10 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
-	"github.com/payhub/payhub/hub/internal/records/refund"
+	"github.com/payhub/payhub/hub/internal/rules/consent"
 	"github.com/payhub/payhub/internal/callback"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
-	"github.com/payhub/payhub/internal/payment/lineage"
 )
 
 // Transfer is the answer of GET /channel/transfer/{transactionId}.
@@ -105,8 +105,8 @@ type seen struct {
 
 // look reads one payment.
 func (a *API) look(ctx context.Context, tenantID, api, id string) (seen, error) {
-	key := sdk.OnceKey{Tenant: tenantID, API: api, Key: id}
-	s, err := a.intake().Look(ctx, key)
+	orders, key := a.intake(), sdk.OnceKey{Tenant: tenantID, API: api, Key: id}
+	s, err := orders.Look(ctx, key)
 	if err != nil {
 		return seen{}, err
 	}
@@ -115,30 +115,20 @@ func (a *API) look(ctx context.Context, tenantID, api, id string) (seen, error) 
 	if !s.EndedAt.IsZero() {
 		t.CompletedAt = new(s.EndedAt.UTC().Format(time.RFC3339Nano))
 	}
-	if p := s.WithLegs; p != nil {
-		t.Confirmation, t.Exchange = confirmationOf(p), conversionOf(p)
-		t.TransferDetails, err = detailsWithSequels(ctx, a.intake().Refunds().Of(p, s.View))
-	} else {
-		err = a.describeWithoutLegs(ctx, key, s, &t)
+	statement, err := orders.Reader.Statement(ctx, orders, s.Payment, s.View)
+	if err != nil {
+		return seen{}, err
+	}
+	t.TransferDetails, t.Confirmation = detailsOf(statement), confirmationOf(s.Payment)
+	t.Exchange = cmp.Or(conversionOf(s.Payment), exchangeOf(statement))
+	if api != apiRequest {
+		return seen{s, t}, nil
+	}
+	prompt, err := consent.OpenPrompt(ctx, a.engine, key, s.View)
+	if prompt != nil {
+		t.Authorization = &Authorization{RetriesLeft: prompt.RetriesLeft, Amount: prompt.Amount}
 	}
 	return seen{s, t}, err
-}
-
-// detailsWithSequels adds what only the payment's lineage knows. After an error, it returns the rest.
-func detailsWithSequels(ctx context.Context, book *refund.Book) (*TransferDetails, error) {
-	l, err := book.Lineage(ctx)
-	if err != nil {
-		return detailsOf(book.Original), err
-	}
-	details := detailsOf(l.Shown())
-	for _, d := range l.Draws {
-		hasPassedCheck := d.IsRecorded && d.Amount.IsPositive()
-		if hasPassedCheck && d.Kind != lineage.Start {
-			state, _ := channelState(d.Status)
-			details.Refunds = append(details.Refunds, RefundState{d.TransactionID, payment.Wire(d.Amount), state})
-		}
-	}
-	return details, nil
 }
 
 // Status is a payment as a callback tells it; sdk.ErrNotFound when there is none. It implements [callback.Payments].

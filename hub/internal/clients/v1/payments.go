@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/clients/v1/rest"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/internal/records/await"
@@ -76,7 +75,7 @@ func (h payments) refund(r *rest.Request) (rest.Response, error) {
 	if err != nil { // A restore may have lost the payment, and this refund with it.
 		return rest.Response{}, cmp.Or(problemOf(h.Orders.CheckRecovered(r.Context())), err)
 	}
-	envelope.Rejection = checkRefundable(r.Viewer, original.Payment, order)
+	envelope.Rejection = checkRefundable(r.Viewer, original.Payment)
 	labels := payment.Labels{Reference: order.Reference, Metadata: order.Metadata}
 	o := intake.RefundOrder{
 		Envelope: envelope, SharedKey: true, Of: original.Terms.TransactionID, Original: original.Payment, ReturnFees: order.ReturnFees,
@@ -92,11 +91,9 @@ func (h payments) refund(r *rest.Request) (rest.Response, error) {
 	return h.created(r, accepted)
 }
 
-// checkRefundable checks what does not depend on the payment's other refunds.
-func checkRefundable(viewer public.Viewer, p *payment.Payment, order RefundRequest) error {
+// checkRefundable checks what depends neither on the amount nor on the payment's other refunds.
+func checkRefundable(viewer public.Viewer, p *payment.Payment) error {
 	shown := public.Of(p, viewer)
-	paid, _ := money.Parse(shown.Amount, shown.Currency)
-	wanted, _ := money.Parse(order.Amount, shown.Currency) // the intake rejects a malformed one
 	switch {
 	case !viewer.Receives(p):
 		return rest.Errorf(rest.NotRefundable, "only the payee's side can refund a payment")
@@ -106,8 +103,6 @@ func checkRefundable(viewer public.Viewer, p *payment.Payment, order RefundReque
 		return rest.Errorf(rest.NotRefundable, "the payment is %s, and only a COMMITTED payment can be refunded", shown.State)
 	case payment.StageOf(p) != 0:
 		return rest.Errorf(rest.NotRefundable, "the request was paid outside this hub's transfers: refund the incoming payment instead")
-	case p.Inferred != nil && wanted.Minor > paid.Minor:
-		return rest.Errorf(rest.NotRefundable, "the refund exceeds the amount paid")
 	}
 	return nil
 }

@@ -5,7 +5,6 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/internal/payment"
 )
 
@@ -19,8 +18,7 @@ type FlowOrder struct {
 	Reserve func(context.Context) error
 }
 
-// SubmitForFlow is [Service.Submit] for a flow. The payment always has legs, and it waits for a place that is down. Its hash is that of
-// the content alone.
+// SubmitForFlow is [Service.Submit] for a flow. The payment waits for a place that is down. Its hash is that of the content alone.
 func (s *Service) SubmitForFlow(ctx context.Context, o FlowOrder) error {
 	o.dial(&o.Payee, FieldPayeeID)
 	if err := o.admissible(s.Now()); err != nil {
@@ -31,8 +29,8 @@ func (s *Service) SubmitForFlow(ctx context.Context, o FlowOrder) error {
 	if err != nil {
 		return err
 	}
-	if r.Observed != nil { // A flow without legs would not hold the payment to its authority.
-		requireLegs(&r, o.Tenant)
+	if !r.place(o.Tenant) {
+		return ErrNoPlace
 	}
 	if o.Start.Agreed.Payee != "" && r.Terms.PayeeRail != "" { // The tenant's own account is not reached over its scheme.
 		r.keepAt(o.Tenant.ID)
@@ -47,13 +45,6 @@ func (s *Service) SubmitForFlow(ctx context.Context, o FlowOrder) error {
 	}
 	_, err = s.start(ctx, r)
 	return err
-}
-
-func requireLegs(r *Request, owner tenant.Tenant) {
-	r.Observed = nil
-	if owner.Scheme == tenant.SchemeMojaloop {
-		r.Terms.PayeeTenant, r.Terms.PayeeRail = "", tenant.SchemeMojaloop
-	}
 }
 
 // SubmitGranted starts a payment under a named grant. It has its accounts already, so it gets no route, and it runs the built-in flow.

@@ -3,7 +3,9 @@ package intake
 import (
 	"encoding/json"
 	"maps"
+	"reflect"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/payhub/payhub/flows/contract"
@@ -32,13 +34,10 @@ type Datum struct {
 	Value json.RawMessage `json:"value"`
 }
 
-// Variables are what a flow without legs starts with. A flow with legs gets the labels among them.
+// Variables are those of an order. A flow with money tasks gets only the labels among them, because its journal has the rest.
 type Variables struct {
 	contract.Start
 	contract.Times
-
-	// Rejection gives its status to a payment that ends without running a flow.
-	Rejection contract.Result `json:"quote,omitzero"`
 
 	ProcessType        string        `json:"processType"`
 	CustomData         []Datum       `json:"customData,omitempty"`
@@ -57,10 +56,20 @@ type Variables struct {
 
 	traceIDs
 
-	// Ordered is the instruction of the transfer that a request to pay leads to, or that of an order of /v1 in a flow without legs.
+	// Ordered is the instruction of the transfer that a request to pay leads to, or that of an order of /v1.
 	Ordered *payment.Instruction `json:"paymentInstruction,omitempty"`
 	// Details are those of a request to pay over a scheme.
 	Details *Details `json:"paymentDetails,omitempty"`
+}
+
+// IsOwnVariable reports whether the hub sets a variable or relies on it, so that a caller must not. The case of a name does not count.
+func IsOwnVariable(name string) bool {
+	names := contract.Variables()
+	for _, field := range reflect.VisibleFields(reflect.TypeFor[Variables]()) {
+		tag, _, _ := strings.Cut(field.Tag.Get("json"), ",")
+		names = append(names, tag)
+	}
+	return slices.ContainsFunc(names, func(own string) bool { return strings.EqualFold(own, name) })
 }
 
 // traceIDs link a payment to the request that has ordered it.

@@ -30,7 +30,7 @@ func (s *Service) Check(ctx context.Context, o Order) (Plan, error) {
 	if err != nil {
 		return Plan{}, err
 	}
-	if !r.isPayment() {
+	if !r.IsPayment() {
 		return Plan{Kind: o.Kind, Institution: r.Counterparty}, nil
 	}
 	return s.checkRouted(ctx, o.Tenant.ID, r)
@@ -70,9 +70,8 @@ func (s *Starter) FinishRoute(ctx context.Context, r *Request) error {
 	if err := s.bypassScheme(ctx, r); err != nil {
 		return err
 	}
-	if owner, _ := s.tenants.Get(r.Terms.Owner()); r.Observed != nil {
-		*r, _ = r.withLegs(owner)
-	}
+	owner, _ := s.tenants.Get(r.Terms.Owner())
+	r.place(owner)
 	return decideRoute(ctx, s.Client, s.tenants, &r.Terms)
 }
 

@@ -57,7 +57,7 @@ func (s *Service) SubmitDirect(ctx context.Context, d DirectStart) (Accepted, er
 	if o.Kind == payment.KindRequest {
 		r, err = s.routeRequest(o, r)
 	} else {
-		r.Observed = &Observed{Collection: o.API == journal.APICollection, Paybill: start.Paybill}
+		r.Unplaced, r.Channel.Paybill = true, start.Paybill
 		r.Counterparty = s.directPayee(o, start)
 		r.Terms.PayeeTenant = r.Counterparty
 		r.Once.Variables = o.variables(r, s.Now())

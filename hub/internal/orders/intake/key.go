@@ -9,7 +9,6 @@ import (
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/hub/internal/records/archive"
 	"github.com/payhub/payhub/internal/payment/journal"
-	"github.com/payhub/payhub/internal/phee/observer"
 	"github.com/payhub/payhub/internal/platform/fastjson"
 )
 
@@ -47,10 +46,7 @@ func (s *Service) BoundID(ctx context.Context, tenantID, first string) (string, 
 	if err != nil {
 		return "", err
 	}
-	if terms := observer.Of(view).Terms; terms.Declared != nil { // A paybill's confirmation replaces the variable.
-		return terms.TransactionID, nil
-	}
-	return NamesOf(view).TransactionID, nil
+	return journal.Read(view).Terms.TransactionID, nil
 }
 
 // Names are the variables that name a payment.

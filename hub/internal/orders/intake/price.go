@@ -85,7 +85,7 @@ func (p Pricer) price(ctx context.Context, flow string, terms payment.Terms) (Pr
 	terms.Rules = payment.CurrentRules
 	calls := bind(p.Orders.Tenants, &sdk.Once{}, &terms)
 	bound := Price{Fees: []Fee{{Amount: terms.MaxFees, Account: terms.FeeAccount}}, IsBound: true}
-	if !hasLegs(flow) { // A tenant's own flow can add fees.
+	if !isBuiltIn(flow) { // A tenant's own flow can add fees.
 		return bound, nil
 	}
 	evaluate := func(ctx context.Context, decision string, variables []byte) ([]byte, string, error) {

@@ -108,28 +108,32 @@ func (s *Service) submitRefund(ctx context.Context, o RefundOrder) (Accepted, er
 	if err != nil {
 		return Accepted{}, err
 	}
-	slot, err := s.refundSlot(ctx, o, original)
+	owner, err := refund.ByKey(ctx, s.Engine, o.Tenant.ID, o.Key) // first, so that the refunds which are read next include this one
+	if err != nil {
+		return Accepted{}, err
+	}
+	slot, err := s.Refunder.Slot(ctx, s, o, original, owner)
 	if err != nil {
 		return Accepted{}, err
 	}
 	o.Instruction.CreatedBy, o.Instruction.Entrance = o.CreatedBy, o.Entrance
 	once := sdk.Once{
-		OnceKey: sdk.OnceKey{Tenant: o.Tenant.ID, API: journal.APIRefund, Key: slot.id}, BodyHash: o.Hash(o.Of, o.Key), ProcessID: flow,
+		OnceKey: sdk.OnceKey{Tenant: o.Tenant.ID, API: journal.APIRefund, Key: slot.ID}, BodyHash: o.Hash(o.Of, o.Key), ProcessID: flow,
 		Variables: refundVariables{
-			TransactionID: slot.id, Tenant: o.Tenant.ID, Original: original, Amount: o.Amount, Reason: o.Reason, CallerID: o.Key,
-			Further: slot.further, ReturnFees: o.ReturnFees, Ordered: o.Instruction, Reference: o.Instruction.Labels.Reference,
+			TransactionID: slot.ID, Tenant: o.Tenant.ID, Original: original, Amount: o.Amount, Reason: o.Reason, CallerID: o.Key,
+			Further: slot.Further, ReturnFees: o.ReturnFees, Ordered: o.Instruction, Reference: o.Instruction.Labels.Reference,
 		},
 	}
 	once.Journal = journal.OpenRequest(once, o.terms(slot, original))
 	accepted, err := s.start(ctx, o.withCallback(Request{Once: once}))
-	if errors.Is(err, sdk.ErrKeyReused) && slot.nextNumber {
+	if errors.Is(err, sdk.ErrKeyReused) && slot.IsContended {
 		return s.submitRefund(ctx, o) // a concurrent refund has taken this number
 	}
 	if err != nil {
 		return Accepted{}, err
 	}
 	// The refund's check makes the same claim before any money moves, so of concurrent refunds under one key only one is paid.
-	return accepted, refund.ClaimKey(ctx, s.Engine, o.Tenant.ID, o.Key, slot.id)
+	return accepted, refund.ClaimKey(ctx, s.Engine, o.Tenant.ID, o.Key, slot.ID)
 }
 
 // paymentBehind returns the id of the transfer that has paid a tenant's request to pay, because the payee knows only the request's id.
@@ -155,40 +159,62 @@ func (s *Service) paymentBehind(ctx context.Context, payee tenant.Tenant, id str
 	return cmp.Or(request.Details.TransferID, id), nil
 }
 
-// refundSlot is the id under which a refund starts.
-type refundSlot struct {
-	id string
-	// original is nil unless it has legs.
+// RefundSlot is the id under which a refund starts.
+type RefundSlot struct {
+	ID string
+	// Further is true if another refund of the payment has not failed, and no journal may have recorded that one.
+	Further bool
+	// IsContended is true if a concurrent refund with another key may take the same id. The loser then looks for the next slot.
+	IsContended bool
+
 	original *payment.Payment
-	// further and nextNumber are for numbered refunds: another one has not failed, and no refund had this number when it was read.
-	further, nextNumber bool
 }
 
-// refundSlot finds the id of a refund.
-func (s *Service) refundSlot(ctx context.Context, o RefundOrder, original string) (refundSlot, error) {
-	owner, err := refund.ByKey(ctx, s.Engine, o.Tenant.ID, o.Key) // first, so that the refunds which are read next include this one
-	if err != nil {
-		return refundSlot{}, err
-	}
+// Refunder finds the refunds that a tenant has given of a payment, and the slot of a new one.
+type Refunder interface {
+	// Slot finds the id of a refund. owner is the refund that the caller's key belongs to, or "".
+	Slot(ctx context.Context, s *Service, o RefundOrder, original, owner string) (RefundSlot, error)
+	// Standing returns the refunds that have moved money or may yet, oldest first.
+	Standing(ctx context.Context, s *Service, tenantID, original string) ([]RefundState, error)
+}
+
+// BookRefunder is the [Refunder] of the payments that package refund finds. It returns that package's error for any other.
+type BookRefunder struct{}
+
+// Slot implements [Refunder].
+func (BookRefunder) Slot(ctx context.Context, s *Service, o RefundOrder, original, owner string) (RefundSlot, error) {
 	book, err := s.Refunds().Find(ctx, o.Tenant.ID, original)
-	if errors.Is(err, refund.ErrNoLegs) {
-		return s.numberedRefund(ctx, o.Envelope, original, owner)
-	}
 	if err != nil || owner != "" { // the hash tells a repeated request from a reused key
-		return refundSlot{id: owner}, err
+		return RefundSlot{ID: owner}, err
 	}
 	if err := o.checkSuspense(book.Original); err != nil {
-		return refundSlot{}, err
+		return RefundSlot{}, err
 	}
-	slot := refundSlot{original: book.Original}
-	slot.id, err = s.idFor(ctx, o.Tenant.ID, RefundKeys, o.Key)
+	slot := RefundSlot{original: book.Original}
+	slot.ID, err = s.idFor(ctx, o.Tenant.ID, RefundKeys, o.Key)
 	if err == nil && o.fromHolder.Holder != "" {
-		return slot, o.reserveFromHolder(ctx, book, slot.id)
+		return slot, o.reserveFromHolder(ctx, book, slot.ID)
 	}
 	if err == nil && o.Original != nil {
-		err = o.check(ctx, book, slot.id)
+		err = o.check(ctx, book, slot.ID)
 	}
 	return slot, err
+}
+
+// Standing implements [Refunder].
+func (BookRefunder) Standing(ctx context.Context, s *Service, tenantID, original string) (standing []RefundState, _ error) {
+	book, err := s.Refunds().Find(ctx, tenantID, original)
+	if err != nil {
+		return nil, err
+	}
+	l, err := book.Lineage(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for _, d := range l.Select(func(d lineage.Draw) bool { return d.Kind == lineage.Refund && d.Counts() && d.Amount.IsPositive() }) {
+		standing = append(standing, stateOf(d))
+	}
+	return standing, nil
 }
 
 // checkSuspense keeps a payment client from refunding money that is in suspense, or that may go there before the refund's flow reads
@@ -226,8 +252,8 @@ func (o RefundOrder) check(ctx context.Context, book *refund.Book, id string) er
 }
 
 // terms returns those that a refund shows until its transfer starts.
-func (o RefundOrder) terms(slot refundSlot, originalID string) payment.Terms {
-	t := payment.Terms{TransactionID: slot.id, Tenant: o.Tenant.ID, RefundOf: originalID, Instruction: o.Instruction}
+func (o RefundOrder) terms(slot RefundSlot, originalID string) payment.Terms {
+	t := payment.Terms{TransactionID: slot.ID, Tenant: o.Tenant.ID, RefundOf: originalID, Instruction: o.Instruction}
 	t.Kind = payment.KindRefund
 	if original := cmp.Or(slot.original, o.Original); original != nil {
 		was := original.Terms

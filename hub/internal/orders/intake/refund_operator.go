@@ -1,9 +1,10 @@
 package intake
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
+	"slices"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
@@ -52,30 +53,14 @@ func (o RefundOrder) reserveFromHolder(ctx context.Context, book *refund.Book, i
 	return err
 }
 
-// RefundOf returns a tenant's latest refund of a payment that is not ABORTED, or else its last; sdk.ErrNotFound if there is none.
+// RefundOf returns a tenant's latest refund of a payment that has moved money or may yet; sdk.ErrNotFound if there is none.
 func (s *Service) RefundOf(ctx context.Context, tenantID, original string) (string, contract.Status, error) {
-	book, err := s.Refunds().Find(ctx, tenantID, original)
-	if errors.Is(err, refund.ErrNoLegs) {
-		return s.latestNumberedRefund(ctx, tenantID, original)
+	standing, err := s.Refunder.Standing(ctx, s, tenantID, original)
+	if len(standing) == 0 {
+		return "", contract.Status{}, cmp.Or(err, sdk.ErrNotFound)
 	}
-	if err != nil {
-		return "", contract.Status{}, err
-	}
-	l, err := book.Lineage(ctx)
-	if err != nil {
-		return "", contract.Status{}, err
-	}
-	refunds := l.Select(func(d lineage.Draw) bool { return d.IsRecorded && d.IsListedAsRefund() })
-	if len(refunds) == 0 {
-		return "", contract.Status{}, sdk.ErrNotFound
-	}
-	latest := refunds[len(refunds)-1]
-	for _, d := range refunds {
-		if d.Status.State != contract.Aborted {
-			latest = d
-		}
-	}
-	return latest.TransactionID, latest.Status, nil
+	latest := standing[len(standing)-1]
+	return latest.ID, latest.Status, err
 }
 
 // RefundStatus returns the status of a tenant's refund; sdk.ErrNotFound if there is none.
@@ -84,25 +69,13 @@ func (s *Service) RefundStatus(ctx context.Context, tenantID, id string) (contra
 	return seen.Status, err
 }
 
-// EqualRefund returns the id of a payment's refund that has an amount and may have moved money, or "". The amounts of the refunds of a
-// payment without legs are not read, so each of them counts.
+// EqualRefund returns the id of a payment's latest refund that may have moved an amount, or "".
 func (s *Service) EqualRefund(ctx context.Context, tenantID, original string, amount money.Amount) (string, error) {
-	book, err := s.Refunds().Find(ctx, tenantID, original)
-	if errors.Is(err, refund.ErrNoLegs) {
-		given, err := s.numberedRefunds(ctx, tenantID, original)
-		latest, _ := standing(given)
-		return latest.ID, err
+	standing, err := s.Refunder.Standing(ctx, s, tenantID, original)
+	for _, r := range slices.Backward(standing) {
+		if r.Amount == (contract.Amount{}) || r.Amount == payment.Wire(amount) {
+			return r.ID, err
+		}
 	}
-	if err != nil {
-		return "", err
-	}
-	l, err := book.Lineage(ctx)
-	if err != nil {
-		return "", err
-	}
-	equal := l.Select(func(d lineage.Draw) bool { return d.Kind == lineage.Refund && d.Counts() && d.Amount == amount })
-	if len(equal) == 0 {
-		return "", nil
-	}
-	return equal[len(equal)-1].TransactionID, nil
+	return "", err
 }

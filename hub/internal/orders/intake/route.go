@@ -50,7 +50,7 @@ func CollectionRail(t tenant.Tenant, payer contract.Party, currency string, hasD
 func (s *Service) route(o Order, id string) (Request, error) {
 	r := Request{
 		Once:  sdk.Once{OnceKey: sdk.OnceKey{Tenant: o.Tenant.ID, API: o.API, Key: id}, BodyHash: o.hash(o.named())},
-		Terms: o.terms(id), Details: o.Details,
+		Terms: o.terms(id), Details: o.Details, Channel: o.Channel,
 	}
 	var err error
 	switch {
@@ -63,7 +63,7 @@ func (s *Service) route(o Order, id string) (Request, error) {
 	default:
 		err = s.routeTransfer(o, &r)
 	}
-	r.Once.Variables = o.inDialect(r, o.variables(r, s.Now()))
+	r.Once.Variables = o.variables(r, s.Now())
 	return r, cmp.Or(err,
 		CheckCallingCode(o.Tenant, r.Terms.PayerRail, FieldPayerID, o.Payer).Err(),
 		CheckCallingCode(o.Tenant, r.Terms.PayeeRail, FieldPayeeID, o.Payee).Err(),
@@ -142,7 +142,7 @@ func railsHint(t tenant.Tenant) string {
 
 // routeToInstitution pays a customer of a tenant, or of a participant in the caller's scheme.
 func routeToInstitution(o Order, r *Request, institution string) (err error) {
-	unnamed, overScheme := o.named() == "", o.Tenant.Scheme == tenant.SchemeMojaloop
+	unnamed := o.named() == ""
 	// The same account number may be a stranger's here. A tenant's own flow may read the code.
 	dropsBankCode := executor.NeedsBankCode(o.Payee, o.Instruction.To) || o.Instruction.To.BankCode != "" && !o.Instruction.To.BankCodeOptional
 	switch {
@@ -155,16 +155,10 @@ func routeToInstitution(o Order, r *Request, institution string) (err error) {
 	case institution == o.Tenant.ID && SameParty(o.Payer, o.Payee):
 		return invalid(SameParties, FieldPayee, "is the payer")
 	}
-	r.Terms.PayeeTenant, r.Counterparty = institution, institution
+	r.Terms.PayeeTenant, r.Counterparty, r.Unplaced = institution, institution, true
 	r.NamesDFSP = !unnamed || o.Payee.Type == partyid.Account // Its default is the tenant itself, and no scheme may overrule that.
-	switch mustStop := o.Confirm || r.Terms.ExecuteAt != 0; {
-	case !mustStop: // a flow without legs would not stop, so it must not start
-		r.Observed = &Observed{FeesOnTop: overScheme && o.Details.AmountType == "RECEIVE"}
-		if o.converts() {
-			r.Observed.PayerCurrency = o.PayerCurrency
-		}
-	case overScheme:
-		r.Terms.PayeeTenant, r.Terms.PayeeRail = "", tenant.SchemeMojaloop
+	if o.converts() {
+		r.PayerCurrency = o.PayerCurrency
 	}
 	r.Once.ProcessID, err = FlowFor(o.Tenant, tenant.PurposeTransfer)
 	return err
@@ -177,7 +171,7 @@ func routeCollection(o Order, r *Request) (err error) {
 	if o.Tenant.HasRail(o.collectsOn()) {
 		r.Terms.PayerRail = o.collectsOn()
 	} else {
-		purpose, r.Observed = tenant.PurposeCollection, &Observed{Collection: true}
+		purpose, r.Unplaced = tenant.PurposeCollection, true
 	}
 	r.Once.ProcessID, err = FlowFor(o.Tenant, purpose, "{scheme}", o.Via, "{ams}", o.Channel.AccountSystem)
 	if err != nil && len(o.Tenant.Rails) > 0 {

@@ -32,7 +32,7 @@ func (s *Service) routeGSMA(o Order, r *Request) error {
 	flow, noFlow := FlowFor(o.Tenant, g.Purpose, "{subType}", g.SubType, "{type}", g.Type, "{amsName}", g.AMSName)
 	institution, err := s.payeeInstitution(o)
 	// A wallet is at the provider, and no tenant is paid. A tenant's own flow may pay one too, and gets no institution to guess with.
-	mayBeWallet := err != nil && o.named() == "" && !partyid.IsGlobal(o.Payee) && !hasLegs(flow)
+	mayBeWallet := err != nil && o.named() == "" && !partyid.IsGlobal(o.Payee) && !isBuiltIn(flow)
 	if strings.HasPrefix(flow, flows.GSMATransfer) || mayBeWallet {
 		institution, err = "", nil
 	}
@@ -40,7 +40,7 @@ func (s *Service) routeGSMA(o Order, r *Request) error {
 		return err
 	}
 	r.Once.ProcessID, r.Once.BodyHash = flow, o.hash(institution)
-	r.Terms.PayeeTenant, r.Counterparty, r.Observed = institution, institution, &Observed{Paybill: o.Channel.Paybill}
+	r.Terms.PayeeTenant, r.Counterparty, r.Unplaced = institution, institution, true
 	return noFlow
 }
 

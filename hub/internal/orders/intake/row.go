@@ -68,7 +68,7 @@ func (s *Service) routeRow(tenantID string, order contract.BatchOrder, row contr
 	isStranded := s.isStranded(owner, row)
 	if row.Payee.FSP == "" && !owner.MayRouteTo(row.PayeeTenant) && !isStranded {
 		r.Once.ProcessID, r.Terms.PayeeTenant = owner.Flow(), row.PayeeTenant
-		r.Observed, r.NamesDFSP, r.Superseded = &Observed{}, row.NamesDefault, superseded
+		r.Unplaced, r.NamesDFSP, r.Superseded = true, row.NamesDefault, superseded
 	} else {
 		route, routed := RailsFor(owner, row.Payee.FSP, row.Payee, row.Amount.Currency)
 		if !routed || isStranded {
@@ -82,12 +82,6 @@ func (s *Service) routeRow(tenantID string, order contract.BatchOrder, row contr
 	}
 	variables := o.variables(r, s.Now())
 	variables.BatchRow = row.Row
-	if superseded {
-		variables.Rejection = contract.Result{
-			Outcome: contract.Rejected, Source: contract.SourceHook, Code: payment.CodeCancelled,
-			Reason: "an earlier attempt at the row has succeeded late",
-		}
-	}
 	r.Once.Variables = variables
 	return r, err
 }

@@ -25,7 +25,10 @@ func (s *Starter) StartIncoming(ctx context.Context, once sdk.Once, terms paymen
 		return false, err
 	}
 	terms.CreatedBy, terms.Entrance = payment.CreatedByRail(terms.PayerRail), contract.EntranceRail
-	_, created, err = s.Start(ctx, Request{Once: once, Terms: terms, callerFallsBack: true})
+	_, created, err = s.start(ctx, &Request{Once: once, Terms: terms})
+	if err != nil && isBuiltIn(once.ProcessID) {
+		err = explainNoSteps(once.ProcessID, err)
+	}
 	return created, err
 }
 
@@ -98,7 +101,7 @@ func (s *Starter) bypassScheme(ctx context.Context, r *Request) error {
 
 // keepAt turns a payout into a transfer between two accounts of a tenant.
 func (r *Request) keepAt(tenantID string) {
-	r.Once.ProcessID, r.Observed = contract.PaymentBetweenAccounts, nil
+	r.Once.ProcessID, r.Unplaced = contract.PaymentBetweenAccounts, false
 	r.Terms.PayeeTenant, r.Terms.PayeeRail = tenantID, ""
 	r.Terms.Route, r.Terms.Reroute = nil, false
 }
@@ -107,20 +110,20 @@ func (r *Request) keepAt(tenantID string) {
 func (r Request) isPlainTransfer() bool {
 	t := r.Terms
 	routed := t.RoutedBy != "" || cmp.Or(t.PayeeRail, tenant.SchemeMojaloop) != tenant.SchemeMojaloop
-	converts := r.Observed != nil && r.Observed.PayerCurrency != ""
 	follows := t.Kind != "" || t.RefundOf != "" || len(t.Legs) > 0
-	return t.PayerRail == "" && !routed && !converts && !follows
+	return t.PayerRail == "" && !routed && r.PayerCurrency == "" && !follows
 }
 
-// payeeDFSP returns the institution of a payment's payee. Over Mojaloop, a header or a batch's column may name it in place of the
+// PayeeDFSP returns the institution of a payment's payee. Over Mojaloop, a header or a batch's column may name it in place of the
 // party. Without it the payment would go wherever the scheme's oracle points.
-func payeeDFSP(s *Starter, r Request) string {
+func (s *Starter) PayeeDFSP(r Request) string {
+	owner, _ := s.tenants.Get(r.Terms.Owner())
+	r.place(owner)
 	t := r.Terms
 	if t.PayeeRail != tenant.SchemeMojaloop || len(t.Legs) > 0 {
 		return t.Payee.FSP
 	}
 	named := r.Counterparty
-	owner, _ := s.tenants.Get(t.Owner())
 	_, isTenant := s.tenants.Get(named)
 	onlyTheDefault := isTenant && named == owner.DefaultPayee && !r.NamesDFSP
 	if onlyTheDefault || named == tenant.SchemeMojaloop {

@@ -37,6 +37,9 @@ type Service struct {
 	Engine  Engine
 	Tenants *tenant.Directory
 	Rails   places.Set
+	// Reader is a [JournalReader] and Refunder a [BookRefunder], or wrappers around them.
+	Reader   Reader
+	Refunder Refunder
 	// Directories may be nil.
 	Directories directory.Set
 	// Archive has the payments that have left the engine. It may be nil.
@@ -85,7 +88,7 @@ func Hash(content []byte, values ...string) []byte {
 // start starts an instance with its companions, unless the engine sheds load.
 func (s *Service) start(ctx context.Context, r Request) (Accepted, error) {
 	r.Once.Calls = []string{r.Once.Tenant, r.Counterparty}
-	if r.isPayment() {
+	if r.IsPayment() {
 		r.Once.Calls = append(r.Once.Calls, r.Terms.Targets()...)
 	}
 	if r.Terms.Received == "" { // money that has arrived is never shed, because its provider may not repeat the report

@@ -5,14 +5,11 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
-	"slices"
-	"sync"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/records/deployed"
@@ -43,47 +40,52 @@ type Starter struct {
 	SchemeNames map[string]string
 	// OwnCustomer reports whether the payee of a Mojaloop tenant has its account there. Its FSP is the one named, if any. It may be nil.
 	OwnCustomer func(ctx context.Context, tenant string, payee contract.Party, currency string) (bool, error)
+	// Launcher takes each start that has passed the Starter's checks. It is the Starter itself, or a wrapper around it.
+	Launcher Launcher
+}
 
-	// ranWithLegs has, by process id, whether the latest start of a flow got legs.
-	ranWithLegs sync.Map
+// Launcher creates the instance of a routed and pinned request, once for its key.
+type Launcher interface {
+	Launch(ctx context.Context, r Request) (_ sdk.Instance, created bool, _ error)
 }
 
 // NewStarter wraps a client.
 func NewStarter(client *sdk.Client, tenants *tenant.Directory, models *deployed.Models) *Starter {
-	return &Starter{Starter: hooks.NewStarter(client, tenants), tenants: tenants, models: models}
+	s := &Starter{Starter: hooks.NewStarter(client), tenants: tenants, models: models}
+	s.Launcher = s
+	return s
 }
 
 // Start starts a payment, once for its key. created is false for a repeated request.
 func (s *Starter) Start(ctx context.Context, r Request) (_ sdk.Instance, created bool, err error) {
+	instance, created, err := s.start(ctx, &r)
+	return instance, created, explainNoSteps(r.Once.ProcessID, err)
+}
+
+func (s *Starter) start(ctx context.Context, r *Request) (sdk.Instance, bool, error) {
 	if err := checkRecovered(ctx, s.Recovery, r.Terms); err != nil {
-		return s.repeat(ctx, r.Once, err)
+		return s.RejectIfNew(ctx, r.Once, err)
 	}
 	if err := s.checkStopped(ctx); err != nil {
-		return s.repeat(ctx, r.Once, err)
+		return s.RejectIfNew(ctx, r.Once, err)
 	}
-	if err := s.checkBinding(ctx, r); err != nil {
-		return s.repeat(ctx, r.Once, err)
+	if err := s.checkBinding(ctx, *r); err != nil {
+		return s.RejectIfNew(ctx, r.Once, err)
 	}
-	if err := s.bypassScheme(ctx, &r); err != nil {
-		return s.repeat(ctx, r.Once, err)
+	if err := s.bypassScheme(ctx, r); err != nil {
+		return s.RejectIfNew(ctx, r.Once, err)
 	}
 	if err := s.checkSettings(ctx, r.Terms); err != nil {
-		return s.repeat(ctx, r.Once, err)
+		return s.RejectIfNew(ctx, r.Once, err)
 	}
 	if err := s.pin(ctx, &r.Once); err != nil {
 		return sdk.Instance{}, false, err
 	}
-	if r.Observed != nil {
-		return s.startEither(ctx, r)
-	}
-	instance, created, err := s.withLegs(ctx, r)
-	if r.callerFallsBack && !hasLegs(r.Once.ProcessID) {
-		return instance, created, err
-	}
-	return instance, created, explainNoSteps(r.Once.ProcessID, err)
+	return s.Launcher.Launch(ctx, *r)
 }
 
-// CreateOnce is that of the client, with the tenant's pins and hooks. Terms in its journal get every check of [Starter.Start].
+// CreateOnce is that of the client, with the tenant's pins. Terms in its journal get every check of [Starter.Start]. A scheme's
+// transfer runs the flow that its tenant has bound.
 func (s *Starter) CreateOnce(ctx context.Context, once sdk.Once) (sdk.Instance, bool, error) {
 	if once.Journal != nil {
 		if terms, ok := once.Journal.Variables.(payment.Terms); ok {
@@ -91,12 +93,16 @@ func (s *Starter) CreateOnce(ctx context.Context, once sdk.Once) (sdk.Instance, 
 		}
 	}
 	if once.API == contract.APISchemeTransfers {
-		return s.receiveWithoutLegs(ctx, once)
+		owner, _ := s.tenants.Get(once.Tenant)
+		var err error
+		if once.ProcessID, err = FlowFor(owner, tenant.PurposeIncomingTransfer); err != nil {
+			return s.RejectIfNew(ctx, once, err)
+		}
 	}
 	if err := s.pin(ctx, &once); err != nil {
 		return sdk.Instance{}, false, err
 	}
-	return s.Starter.CreateOnce(ctx, once)
+	return s.Launcher.Launch(ctx, Request{Once: once})
 }
 
 func explainNoSteps(flow string, err error) error {
@@ -106,21 +112,20 @@ func explainNoSteps(flow string, err error) error {
 	return err
 }
 
-func hasLegs(flow string) bool {
-	return slices.ContainsFunc(flows.WithLegs(), func(f flows.Flow) bool { return f.ProcessID == flow })
-}
-
-func (s *Starter) withLegs(ctx context.Context, r Request) (sdk.Instance, bool, error) {
-	r.Terms.Payee.FSP = payeeDFSP(s, r)
+// Launch implements [Launcher]. It returns ErrNoPlace or sdk.ErrNoSteps if the hub cannot execute the payment, which has not started then.
+func (s *Starter) Launch(ctx context.Context, r Request) (sdk.Instance, bool, error) {
+	if !r.IsPayment() {
+		return s.Client.CreateOnce(ctx, r.Once)
+	}
+	if owner, _ := s.tenants.Get(r.Terms.Owner()); !r.place(owner) {
+		return sdk.Instance{}, false, ErrNoPlace
+	}
+	r.Terms.Payee.FSP = s.PayeeDFSP(r)
 	once, err := s.admit(ctx, r)
 	if err != nil {
-		return s.repeat(ctx, r.Once, err)
+		return s.RejectIfNew(ctx, r.Once, err)
 	}
-	instance, created, err := s.Client.CreateOnce(ctx, once)
-	if created || errors.Is(err, sdk.ErrNoSteps) {
-		s.ranWithLegs.Store(once.ProcessID, created)
-	}
-	return instance, created, err
+	return s.Client.CreateOnce(ctx, once)
 }
 
 // admit routes and checks a new payment, and returns its start.
@@ -155,19 +160,14 @@ func (s *Starter) checkAvailable(r Request) error {
 	if !r.Single || s.Available == nil {
 		return nil
 	}
-	ran, _ := s.ranWithLegs.Load(r.Once.ProcessID)
-	getsLegs := r.Observed == nil || ran == true || hasLegs(r.Once.ProcessID)
-	if !getsLegs {
-		return nil
-	}
 	if err := s.Available(r.Terms); err != nil {
 		return &UnavailableError{Cause: err}
 	}
 	return nil
 }
 
-// repeat returns the first response to a request that was accepted before, and the obstacle to any other.
-func (s *Starter) repeat(ctx context.Context, once sdk.Once, obstacle error) (sdk.Instance, bool, error) {
+// RejectIfNew returns the first response to a request that was accepted before, and the obstacle to any other.
+func (s *Starter) RejectIfNew(ctx context.Context, once sdk.Once, obstacle error) (sdk.Instance, bool, error) {
 	if err := s.UnlessRepeated(ctx, once.OnceKey, obstacle); err != nil {
 		return sdk.Instance{}, false, err
 	}
@@ -235,34 +235,23 @@ type Request struct {
 	Single bool
 	// NamesDFSP is true if the caller has named the payee's institution, so that it is not just the tenant's default.
 	NamesDFSP bool
-	// Superseded is true if one of Terms.RetryOf has succeeded late. The executor finds that out itself, but a flow without legs
-	// would pay, so a flow that ends at once takes its place. The variables then give the status.
+	// Superseded is true if one of Terms.RetryOf has succeeded late, so that the payment must not pay.
 	Superseded bool
-	// Validate checks the terms of a payment with legs after routing. It may be nil.
+	// Validate checks the terms after routing. It may be nil.
 	Validate func(context.Context, payment.Terms) error
-	// Observed is nil if only a flow with legs can run the payment.
-	Observed *Observed
 
-	// callerFallsBack is true if the caller starts a flow without legs itself when it gets sdk.ErrNoSteps.
-	callerFallsBack bool
+	// Unplaced is true if routing has chosen no rail, and at most the payee's institution. The launch finds the place.
+	Unplaced bool
+	// PayerCurrency is set if the payment has to buy its amount with another currency.
+	PayerCurrency string
+	// PayerAccount and PayeeAccount are those that the check of a refund has found.
+	PayerAccount, PayeeAccount string
+	// Channel is that of the order.
+	Channel Channel
 }
 
-func (r Request) isPayment() bool { return r.Terms.TransactionID != "" }
-
-// Unprepared returns the start without hooks, pins or a routing decision.
-func (r Request) Unprepared() sdk.Once {
-	if !r.isPayment() {
-		return r.Once
-	}
-	r.Once.Journal = journal.Open(r.Terms)
-	if r.Observed != nil {
-		r.Once.Journal = r.Observed.journal(r.Terms)
-	}
-	if r.Superseded {
-		r.Once.ProcessID, r.Once.Journal = flows.PaymentRecord, nil
-	}
-	return r.Once
-}
+// IsPayment is false for an instance that moves no money itself.
+func (r Request) IsPayment() bool { return r.Terms.TransactionID != "" }
 
 // Creator starts instances; a [Starter] is one.
 type Creator interface {
@@ -272,7 +261,7 @@ type Creator interface {
 
 // StartOn starts a payment, or an instance that moves no money itself. created is false for a repeated request.
 func StartOn(ctx context.Context, engine Creator, r Request) (created bool, err error) {
-	if r.isPayment() {
+	if r.IsPayment() {
 		_, created, err = engine.Start(ctx, r)
 	} else {
 		_, created, err = engine.CreateOnce(ctx, r.Once)

@@ -47,7 +47,7 @@ func (s *Service) submit(ctx context.Context, given Order) (Accepted, error) {
 		return Accepted{}, err
 	}
 	r, err := s.route(o, id)
-	if err == nil && !r.isPayment() { // The start of a payment checks this itself.
+	if err == nil && !r.IsPayment() { // The start of a payment checks this itself.
 		err = s.CheckRecovered(ctx)
 	}
 	if err != nil {
@@ -67,7 +67,7 @@ func (s *Service) submit(ctx context.Context, given Order) (Accepted, error) {
 	if err != nil {
 		return accepted, explainUnknownScheme(o, err)
 	}
-	accepted.RunsThrough = r.isPayment() && r.Single && !accepted.Repeated && !await.MayNeedCaller(r.Terms)
+	accepted.RunsThrough = r.IsPayment() && r.Single && !accepted.Repeated && !await.MayNeedCaller(r.Terms)
 	return accepted, s.bindReusedKey(ctx, o.Key, accepted.Key)
 }
 

@@ -2,13 +2,10 @@ package intake
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"github.com/payhub/payhub/hub/internal/config/tenant"
-	"github.com/payhub/payhub/hub/internal/rules/hooks"
 	"github.com/payhub/payhub/internal/payment"
-	"github.com/payhub/payhub/internal/payment/journal"
 )
 
 // ChooseSystems records which of its tenant's account systems has each party, so that no later setting moves an open payment.
@@ -35,19 +32,4 @@ func ChooseSystems(tenants *tenant.Directory, t *payment.Terms) {
 			t.PayeeSystem = l.System
 		}
 	}
-}
-
-// checkDefaultSystems rejects a flow without legs if a party is at a further account system, which its workers would find and not credit.
-func checkDefaultSystems(tenants *tenant.Directory, r Request) error {
-	payer, _ := tenants.Get(r.Terms.Tenant)
-	payee, _ := tenants.Get(r.Terms.PayeeTenant)
-	system := payee.SystemOf(r.Terms.Payee)
-	if r.Once.API != journal.APICollection { // The payer of a collection is at a provider.
-		system = cmp.Or(system, payer.SystemOf(r.Terms.Payer))
-	}
-	if system == "" {
-		return nil
-	}
-	reason := fmt.Sprintf("the flow %q has no legs, so it cannot use the account system %s", r.Once.ProcessID, system)
-	return &hooks.BindingError{Reason: reason}
 }

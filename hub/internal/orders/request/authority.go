@@ -18,9 +18,9 @@ type Authority interface {
 	StartTransfer(ctx context.Context, job starts.TransferJob) sdk.Outcome[starts.TransferAnswer]
 }
 
-// Handlers serve contract.JobTransferStart and contract.JobRefundCheck. The log decides whether a transfer is new, so the job may come
-// any number of times. old is nil if the hub has no operations store.
-func Handlers(engine Engine, tenants *tenant.Directory, old *archive.Archive, authority Authority) []sdk.Handler {
+// StartHandler serves contract.JobTransferStart. The log decides whether a transfer is new, so the job may come any number of times.
+// old is nil if the hub has no operations store.
+func StartHandler(engine Engine, tenants *tenant.Directory, old *archive.Archive, authority Authority) sdk.Handler {
 	s := starter{engine, tenants, refund.New(engine, tenants, old, time.Now)}
 	start := func(ctx context.Context, job sdk.Job[authorizedInput]) sdk.Outcome[starts.TransferAnswer] {
 		in := job.Variables
@@ -29,7 +29,7 @@ func Handlers(engine Engine, tenants *tenant.Directory, old *archive.Archive, au
 		}
 		return s.start(ctx, sdk.Job[startInput]{JobInfo: job.JobInfo, Variables: in.startInput})
 	}
-	return []sdk.Handler{sdk.Handle(contract.JobTransferStart, start), sdk.Handle(contract.JobRefundCheck, s.checkRefund)}
+	return sdk.Handle(contract.JobTransferStart, start)
 }
 
 // authorizedInput has raw variables, because a deployed flow may give their names any value.

@@ -4,10 +4,8 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"strings"
 
-	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
@@ -19,35 +17,6 @@ import (
 	"github.com/payhub/payhub/internal/payment/lineage"
 	"github.com/payhub/payhub/internal/payment/public"
 )
-
-// checkWithLegs checks the refund of a payment with legs, and reserves its amount.
-func (s starter) checkWithLegs(ctx context.Context, job sdk.Job[refundInput], book *refund.Book) sdk.Outcome[refundAnswer] {
-	in, original := job.Variables, book.Original
-	if original.History.Final == "" && job.Retries > 1 {
-		// The payee may have heard of the money before the payer's side was done with it.
-		return sdk.NotSent[refundAnswer](fmt.Errorf("the payment is %s", original.Status().State))
-	}
-	if outcome, claimed := s.claimKey(ctx, in); !claimed {
-		return outcome
-	}
-	amount := *cmp.Or(in.Request.Amount, new(payment.RefundableAmount(original, in.ReturnFees)))
-	wanted := lineage.Request{ID: in.TransactionID, TransferID: refund.TransferID(in.Request.Tenant, in.TransactionID), Fees: in.ReturnFees}
-	terms, rejection, err := reserve(ctx, book, wanted, amount)
-	if err != nil {
-		return sdk.NotSent[refundAnswer](err)
-	}
-	if rejection != nil {
-		return rejectCheck(rejection.Code, "%s", rejection.Reason)
-	}
-	account := func(l payment.Leg) contract.RecordedAccount {
-		return recordedAccount(l.Tenant, l.Party, contract.LookupResult{Account: l.Account, Name: l.Name})
-	}
-	return sdk.Done(refundAnswer{Result: contract.RefundCheckResult{
-		Result: contract.Result{Outcome: contract.Done}, Tenant: terms.Tenant, PayeeTenant: terms.PayeeTenant,
-		Payer: terms.Payer, Payee: terms.Payee, Amount: amount, Original: terms.RefundOf,
-		PayerAccount: account(terms.Legs[0]), PayeeAccount: account(terms.Legs[1]),
-	}})
-}
 
 // reserve reserves an amount for a refund, and returns the terms of its transfer.
 func reserve(ctx context.Context, book *refund.Book, r lineage.Request, amount contract.Amount) (payment.Terms, *payment.Rejection, error) {

@@ -172,7 +172,7 @@ func transferOf(payer tenant.Tenant, in startInput) (intake.Request, error) {
 			TransactionID: id, Tenant: payer.ID, PayeeTenant: request.PayeeTenant, Payer: request.Payer, Payee: request.Payee,
 			Amount: request.Amount, CorrelationID: request.Origin, RefundOf: request.RefundOf, Instruction: in.instruction(),
 		},
-		Observed: &intake.Observed{PayerAccount: check.PayerAccount.Account, PayeeAccount: check.PayeeAccount.Account},
+		Unplaced: true, PayerAccount: check.PayerAccount.Account, PayeeAccount: check.PayeeAccount.Account,
 	}
 	if variables.IsRtpRequest {
 		transfer.RequestID = request.Origin

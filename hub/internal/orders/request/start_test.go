@@ -26,7 +26,6 @@ import (
 type log struct {
 	started map[sdk.OnceKey]sdk.Once
 	fail    error
-	running bool // what was started has not ended
 }
 
 func (l *log) CreateOnce(_ context.Context, once sdk.Once) (sdk.Instance, bool, error) {
@@ -44,7 +43,7 @@ func (l *log) CreateOnce(_ context.Context, once sdk.Once) (sdk.Instance, bool, 
 }
 
 func (l *log) Start(ctx context.Context, r intake.Request) (sdk.Instance, bool, error) {
-	return l.CreateOnce(ctx, r.Unprepared())
+	return l.CreateOnce(ctx, r.Once)
 }
 
 // AppendJournal finds no journal, as for a payment that was started on data format 1.
@@ -61,7 +60,7 @@ func (l *log) Lookup(_ context.Context, key sdk.OnceKey) (sdk.InstanceView, erro
 		return sdk.InstanceView{}, sdk.ErrNotFound
 	}
 	text, err := json.Marshal(once.Variables)
-	return sdk.InstanceView{Variables: text, Ended: !l.running}, err
+	return sdk.InstanceView{Variables: text, Ended: true}, err
 }
 
 const asked = `{"request":{"tenant":"greenbank","payeeTenant":"bluebank","origin":"r-1","payer":{"partyIdType":"MSISDN","partyIdentifier":"1"},` +
@@ -79,7 +78,7 @@ func play(t *testing.T, l *log, jobs ...string) (ends []sdktest.End) {
 		t.Fatal(err)
 	}
 	gateway, client := sdktest.NewGateway(t)
-	defer sdktest.Run(t, client, request.Handlers(l, tenants, nil, exempt{})...)()
+	defer sdktest.Run(t, client, request.StartHandler(l, tenants, nil, exempt{}))()
 	for _, variables := range jobs {
 		ends = append(ends, gateway.Await(t, gateway.Add(&gatewaypb.ActivatedJob{
 			Type: contract.JobTransferStart, Variables: variables, Retries: 3,

@@ -2,42 +2,39 @@ package reader
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
-	"github.com/payhub/payhub/hub/internal/rules/consent"
-	"github.com/payhub/payhub/internal/payment/journal"
+	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/phee/current"
 	"github.com/payhub/payhub/internal/phee/observer"
 )
 
-// describeWithoutLegs completes the response for a request to pay, a refund's request, or the payment of a flow without legs.
-func (a *API) describeWithoutLegs(ctx context.Context, key sdk.OnceKey, s intake.Seen, t *Transfer) (err error) {
-	t.Exchange = exchangeOf(s.View.Variables)
-	t.TransferDetails = detailsOf(journal.Translate(s.WithoutLegs, s.Status))
-	t.Refunds, err = observedRefunds(ctx, a.engine, s.WithoutLegs.Refunds)
-	if err != nil || key.API != apiRequest {
-		return err
+// Statement implements [intake.Reader]. Callers get no legs that were only inferred.
+func (r Reader) Statement(ctx context.Context, s *intake.Service, p *payment.Payment, view sdk.InstanceView) (intake.Statement, error) {
+	if p.Inferred == nil {
+		return r.Next.Statement(ctx, s, p, view)
 	}
-	prompt, err := consent.OpenPrompt(ctx, a.engine, key, s.View)
-	if prompt != nil {
-		t.Authorization = &Authorization{RetriesLeft: prompt.RetriesLeft, Amount: prompt.Amount}
+	statement := intake.Statement{Payment: p}
+	var v struct {
+		Exchange *contract.Exchange `json:"exchange"`
+		Consent  contract.Result    `json:"consent"`
 	}
-	return err
-}
-
-func observedRefunds(ctx context.Context, engine Engine, refunds []observer.Refund) (states []RefundState, _ error) {
-	for _, r := range refunds {
-		status, err := current.RefundStatus(ctx, engine, r)
+	if json.Unmarshal(view.Variables, &v) == nil {
+		statement.Exchange, statement.IsAgreed = v.Exchange, v.Consent.Outcome == contract.Done
+	}
+	for _, refund := range observer.Of(view).Refunds {
+		status, err := current.RefundStatus(ctx, s.Engine, refund)
 		if errors.Is(err, sdk.ErrNotFound) {
 			continue
 		}
 		if err != nil {
-			return nil, err
+			return intake.Statement{}, err
 		}
-		state, _ := channelState(status)
-		states = append(states, RefundState{r.TransactionID, r.Amount, state})
+		statement.Refunds = append(statement.Refunds, intake.RefundState{ID: refund.TransactionID, Amount: refund.Amount, Status: status})
 	}
-	return states, nil
+	return statement, nil
 }

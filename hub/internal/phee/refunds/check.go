@@ -1,6 +1,7 @@
 package refunds
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -10,11 +11,73 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/hub/internal/orders/intake"
+	"github.com/payhub/payhub/hub/internal/orders/request"
 	"github.com/payhub/payhub/hub/internal/records/refund"
 	"github.com/payhub/payhub/hub/internal/records/restored"
+	"github.com/payhub/payhub/internal/payment/journal"
 	"github.com/payhub/payhub/internal/phee/current"
 	"github.com/payhub/payhub/internal/phee/observer"
 )
+
+// Checker wraps the check of the refunds of payments with legs.
+type Checker struct {
+	Next   request.Checker
+	Orders *intake.Service
+}
+
+// Check implements [request.Checker].
+func (c Checker) Check(ctx context.Context, in request.RefundCheck, mayWait bool) (none contract.RefundCheckResult, _ error) {
+	if result, err := c.Next.Check(ctx, in, mayWait); !errors.Is(err, refund.ErrNoLegs) {
+		return result, err
+	}
+	asked := in.Request
+	original, err := c.original(ctx, asked)
+	switch {
+	case errors.Is(err, sdk.ErrNotFound):
+		return none, request.Reject(contract.CodeOriginalNotFound,
+			"%q did not receive this payment; only the tenant that was paid can refund it", asked.Tenant)
+	case err != nil:
+		return none, err
+	case original.status.State != contract.Committed && original.running && mayWait:
+		// The payee may have heard of the money before the payer's side was done with it.
+		return none, fmt.Errorf("the payment is %s", original.status.State)
+	case original.status.State != contract.Committed:
+		return none, request.Reject(contract.CodeNotReversible,
+			"the payment is %s, and only a COMMITTED payment can be refunded", original.status.State)
+	case original.credited.Account == "":
+		return none, request.Reject(contract.CodeNotReversible,
+			"the payment records no account of %q that it was credited to: refund it where it was paid out", asked.Tenant)
+	case original.payerTenant != "" && original.debited.Account == "":
+		return none, request.Reject(contract.CodeNotReversible, "the payment records no account that it was debited from")
+	case in.ReturnFees:
+		return none, request.Reject(contract.CodeUnsupported, "the flow of the payment recorded no legs, so its fees cannot be returned")
+	}
+	amount := *cmp.Or(asked.Amount, &original.amount)
+	if code, reason := within(amount, original.amount); code != "" {
+		return none, request.Reject(code, "%s", reason)
+	}
+	if err := in.ClaimKey(ctx, c.Orders.Engine); err != nil {
+		return none, err
+	}
+	id := in.TransactionID
+	err = current.ReserveRefund(ctx, c.Orders.Engine, original.key,
+		observer.Refund{TransactionID: id, TransferID: refund.TransferID(asked.Tenant, id), Tenant: asked.Tenant, Amount: amount})
+	switch unjournaled := errors.Is(err, sdk.ErrNotFound); {
+	case errors.Is(err, current.ErrOverRefund):
+		return none, request.Reject(contract.CodeLimitExceeded, "%s", err)
+	case unjournaled && in.Further:
+		return none, request.Reject(contract.CodeLimitExceeded, "a payment that was started on data format 1 can be refunded only once")
+	case err != nil && !unjournaled:
+		return none, err
+	}
+	return contract.RefundCheckResult{
+		Tenant: asked.Tenant, PayeeTenant: original.payerTenant, Payer: original.payee, Payee: original.payer, Amount: amount,
+		Original:     original.transaction,
+		PayerAccount: request.RecordedAccount(asked.Tenant, original.payee, original.credited),
+		PayeeAccount: request.RecordedAccount(original.payerTenant, original.payer, original.debited),
+	}, nil
+}
 
 // received is a payment as the institution that was paid knows it.
 type received struct {
@@ -32,9 +95,9 @@ type received struct {
 
 // fromScheme is a transfer that a scheme brought for a tenant, by the scheme's id; sdk.ErrNotFound when there is none. Who paid stands in
 // the quote that it followed.
-func (s starter) fromScheme(ctx context.Context, asked contract.RefundCheckRequest) (received, error) {
+func (c Checker) fromScheme(ctx context.Context, asked contract.RefundCheckRequest) (received, error) {
 	key := sdk.OnceKey{Tenant: asked.Tenant, API: contract.APISchemeTransfers, Key: asked.Original}
-	view, err := s.engine.Lookup(ctx, key)
+	view, err := c.Orders.Engine.Lookup(ctx, key)
 	if err != nil {
 		return received{}, err
 	}
@@ -52,7 +115,7 @@ func (s starter) fromScheme(ctx context.Context, asked contract.RefundCheckReque
 	if transfer.Body.Amount.Value == "" { // one of Payment Hub EE's flows took it
 		return received{}, sdk.ErrNotFound
 	}
-	now, err := current.Status(ctx, s.engine, asked.Tenant, asked.Original, view)
+	now, err := current.Status(ctx, c.Orders.Engine, asked.Tenant, asked.Original, view)
 	r := received{key: key, status: now.Status, running: !view.Ended, amount: transfer.Body.Amount}
 	r.credited = observer.Of(view).PayeeAccount()
 	if len(view.Journal) == 0 {
@@ -61,7 +124,7 @@ func (s starter) fromScheme(ctx context.Context, asked contract.RefundCheckReque
 	if err != nil || r.status.State != contract.Committed {
 		return r, err
 	}
-	view, err = s.engine.Lookup(ctx, sdk.OnceKey{Tenant: asked.Tenant, API: contract.APISchemeQuotes, Key: transfer.QuoteID})
+	view, err = c.Orders.Engine.Lookup(ctx, sdk.OnceKey{Tenant: asked.Tenant, API: contract.APISchemeQuotes, Key: transfer.QuoteID})
 	if err != nil {
 		return r, err
 	}
@@ -83,66 +146,14 @@ func (s starter) fromScheme(ctx context.Context, asked contract.RefundCheckReque
 	return r, nil
 }
 
-// checkWithoutLegs checks the refund of a payment without legs, and reserves its amount.
-func (s starter) checkWithoutLegs(ctx context.Context, job sdk.Job[refundInput]) sdk.Outcome[refundAnswer] {
-	asked := job.Variables.Request
-	original, err := s.original(ctx, asked)
-	switch {
-	case errors.Is(err, sdk.ErrNotFound):
-		return rejectCheck(contract.CodeOriginalNotFound,
-			"%q did not receive this payment; only the tenant that was paid can refund it", asked.Tenant)
-	case err != nil:
-		return sdk.NotSent[refundAnswer](err)
-	case original.status.State != contract.Committed && original.running && job.Retries > 1:
-		// The payee may have heard of the money before the payer's side was done with it.
-		return sdk.NotSent[refundAnswer](fmt.Errorf("the payment is %s", original.status.State))
-	case original.status.State != contract.Committed:
-		return rejectCheck(contract.CodeNotReversible, "the payment is %s, and only a COMMITTED payment can be refunded", original.status.State)
-	case original.credited.Account == "":
-		return rejectCheck(contract.CodeNotReversible,
-			"the payment records no account of %q that it was credited to: refund it where it was paid out", asked.Tenant)
-	case original.payerTenant != "" && original.debited.Account == "":
-		return rejectCheck(contract.CodeNotReversible, "the payment records no account that it was debited from")
-	case job.Variables.ReturnFees:
-		return rejectCheck(contract.CodeUnsupported, "the flow of the payment recorded no legs, so its fees cannot be returned")
-	}
-	amount := original.amount
-	if asked.Amount != nil {
-		amount = *asked.Amount
-	}
-	if code, reason := within(amount, original.amount); code != "" {
-		return rejectCheck(code, "%s", reason)
-	}
-	if outcome, claimed := s.claimKey(ctx, job.Variables); !claimed {
-		return outcome
-	}
-	id := job.Variables.TransactionID
-	err = current.ReserveRefund(ctx, s.engine, original.key,
-		observer.Refund{TransactionID: id, TransferID: refund.TransferID(asked.Tenant, id), Tenant: asked.Tenant, Amount: amount})
-	switch unjournaled := errors.Is(err, sdk.ErrNotFound); {
-	case errors.Is(err, current.ErrOverRefund):
-		return rejectCheck(contract.CodeLimitExceeded, "%s", err)
-	case unjournaled && job.Variables.Further:
-		return rejectCheck(contract.CodeLimitExceeded, "a payment that was started on data format 1 can be refunded only once")
-	case err != nil && !unjournaled:
-		return sdk.NotSent[refundAnswer](err)
-	}
-	return sdk.Done(refundAnswer{Result: contract.RefundCheckResult{
-		Result: contract.Result{Outcome: contract.Done}, Tenant: asked.Tenant, PayeeTenant: original.payerTenant,
-		Payer: original.payee, Payee: original.payer, Amount: amount, Original: original.transaction,
-		PayerAccount: recordedAccount(asked.Tenant, original.payee, original.credited),
-		PayeeAccount: recordedAccount(original.payerTenant, original.payer, original.debited),
-	}})
-}
-
 // original is the payment by which a tenant was paid, from another tenant or over a scheme; sdk.ErrNotFound when there is none.
-func (s starter) original(ctx context.Context, asked contract.RefundCheckRequest) (received, error) {
-	if err := restored.Check(ctx, s.engine, time.Time{}); err != nil { // a backup may lack the payment, or its refunds
+func (c Checker) original(ctx context.Context, asked contract.RefundCheckRequest) (received, error) {
+	if err := restored.Check(ctx, c.Orders.Engine, time.Time{}); err != nil { // a backup may lack the payment, or its refunds
 		return received{}, err
 	}
-	for _, t := range s.tenants.All() {
-		key := sdk.OnceKey{Tenant: t.ID, API: API, Key: asked.Original}
-		view, err := s.engine.Lookup(ctx, key)
+	for _, t := range c.Orders.Tenants.All() {
+		key := sdk.OnceKey{Tenant: t.ID, API: journal.APITransfer, Key: asked.Original}
+		view, err := c.Orders.Engine.Lookup(ctx, key)
 		if errors.Is(err, sdk.ErrNotFound) {
 			continue
 		}
@@ -154,7 +165,7 @@ func (s starter) original(ctx context.Context, asked contract.RefundCheckRequest
 			return received{}, err
 		}
 		if start.PayeeTenant == asked.Tenant {
-			now, err := current.Status(ctx, s.engine, t.ID, asked.Original, view)
+			now, err := current.Status(ctx, c.Orders.Engine, t.ID, asked.Original, view)
 			p := observer.Of(view)
 			r := received{
 				key: key, status: now.Status, running: !view.Ended, transaction: asked.Original, payerTenant: start.Tenant,
@@ -164,7 +175,7 @@ func (s starter) original(ctx context.Context, asked contract.RefundCheckRequest
 				return r, err
 			}
 			// Over a scheme, the payee's account is recorded in the incoming transfer.
-			incoming, err := s.fromScheme(ctx, asked)
+			incoming, err := c.fromScheme(ctx, asked)
 			if errors.Is(err, sdk.ErrNotFound) {
 				err = nil
 			}
@@ -172,7 +183,7 @@ func (s starter) original(ctx context.Context, asked contract.RefundCheckRequest
 			return r, err
 		}
 	}
-	return s.fromScheme(ctx, asked)
+	return c.fromScheme(ctx, asked)
 }
 
 // within says what is wrong with an amount to give back of another one, if anything.

@@ -1,16 +1,41 @@
 package refunds_test
 
 import (
+	"context"
 	"encoding/json"
 	"testing"
+	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/connectors/sdktest"
 	"github.com/payhub/payhub/engine/gatewaypb"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
+	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/internal/orders/request"
+	"github.com/payhub/payhub/hub/internal/phee/refunds"
 )
+
+// log has instances without journals, like those that were started on data format 1.
+type log struct {
+	intake.Engine
+	started map[sdk.OnceKey]sdk.Once
+	running bool // what was started has not ended
+}
+
+func (l *log) Lookup(_ context.Context, key sdk.OnceKey) (sdk.InstanceView, error) {
+	once, known := l.started[key]
+	if !known {
+		return sdk.InstanceView{}, sdk.ErrNotFound
+	}
+	text, err := json.Marshal(once.Variables)
+	return sdk.InstanceView{Variables: text, Ended: !l.running}, err
+}
+
+func handlerOf(l *log, tenants *tenant.Directory) sdk.Handler {
+	orders := &intake.Service{Engine: l, Tenants: tenants, Now: time.Now}
+	return request.CheckHandler(refunds.Checker{Next: request.BookChecker{Orders: orders}, Orders: orders})
+}
 
 // transfer is a transfer of greenbank's customer 1 to bluebank's customer 2, with what ledgers said.
 func transfer(ledgers map[string]any) sdk.Once {
@@ -56,7 +81,7 @@ func TestWhatMayBeGivenBack(t *testing.T) {
 		t.Fatal(err)
 	}
 	gateway, client := sdktest.NewGateway(t)
-	defer sdktest.Run(t, client, request.Handlers(l, tenants, nil, exempt{})...)()
+	defer sdktest.Run(t, client, handlerOf(l, tenants))()
 	for _, c := range []struct {
 		tenant, original, amount string
 		code                     contract.Code
@@ -111,7 +136,7 @@ func TestARefundWaitsForTheEndOfItsPayment(t *testing.T) {
 		t.Fatal(err)
 	}
 	gateway, client := sdktest.NewGateway(t)
-	defer sdktest.Run(t, client, request.Handlers(l, tenants, nil, exempt{})...)()
+	defer sdktest.Run(t, client, handlerOf(l, tenants))()
 	for retries, want := range map[int32]string{3: "waiting", 1: "completed"} {
 		end := gateway.Await(t, gateway.Add(&gatewaypb.ActivatedJob{
 			Type: contract.JobRefundCheck, Retries: retries, Variables: `{"request":{"tenant":"bluebank","original":"half"}}`,

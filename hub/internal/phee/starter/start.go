@@ -1,106 +1,105 @@
+// Package starter starts the payments whose flows have no money tasks, and so move the money themselves.
+//
+// The engine decides whether a flow has money tasks, so a new version of it counts at once. A payment is therefore launched with legs
+// first, and gets the journal of package observer only if that fails.
 package starter
 
 import (
 	"context"
-	"encoding/json"
+	"errors"
 	"fmt"
+	"slices"
+	"sync"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
+	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/internal/rules/hooks"
-	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
 	"github.com/payhub/payhub/internal/phee/observer"
 )
 
-// Observed is what a flow without legs needs besides the terms. The fields are those of [observer.Terms].
-type Observed struct {
-	PayerCurrency              string
-	FeesOnTop                  bool
-	PayerAccount, PayeeAccount string
-	// Collection and Paybill are those of [observer.Declared].
-	Collection, Paybill bool
+// Launcher wraps the launch of an [intake.Starter].
+type Launcher struct {
+	Next    *intake.Starter
+	Tenants *tenant.Directory
 
-	declared *observer.Declared
+	// ranWithLegs has, by process id, whether the latest start of a flow got legs.
+	ranWithLegs sync.Map
 }
 
-func (l Observed) terms(t payment.Terms) observer.Terms {
-	return observer.Terms{
-		TransactionID: t.TransactionID, Tenant: t.Tenant, PayeeTenant: t.PayeeTenant, Payer: t.Payer, Payee: t.Payee, Amount: t.Amount,
-		CorrelationID: t.CorrelationID, RefundOf: t.RefundOf, CreatedBy: t.CreatedBy, CheckPostings: true,
-		PayerCurrency: l.PayerCurrency, FeesOnTop: l.FeesOnTop, PayerAccount: l.PayerAccount, PayeeAccount: l.PayeeAccount,
-		Declared: l.declared,
+// Launch implements [intake.Launcher].
+func (l *Launcher) Launch(ctx context.Context, r intake.Request) (sdk.Instance, bool, error) {
+	switch {
+	case !r.IsPayment():
+		return l.create(ctx, r.Once)
+	case needsLegs(r):
+		return l.withLegs(ctx, r)
 	}
-}
-
-func (l Observed) journal(t payment.Terms) *sdk.Journal { return l.terms(t).Journal() }
-
-// recordedLegs returns the legs of a refund whose original has none, and nil for any other payment.
-func (l Observed) recordedLegs(t payment.Terms) []payment.Leg {
-	if l.PayerAccount == "" && l.PayeeAccount == "" {
-		return nil
-	}
-	return journal.RecordedLegs(l.terms(t))
-}
-
-// withNamedDFSP copies the DFSP that a header or a batch's row names into the variable payee, where a flow without legs reads it.
-// These flows have never used the tenant's defaultPayee over a scheme, so that is left out.
-func withNamedDFSP(s *Starter, owner tenant.Tenant, r Request) (Request, error) {
-	overScheme := owner.Scheme == tenant.SchemeMojaloop && r.Once.ProcessID != flows.LocalTransfer
-	isTransfer := r.Once.API == journal.APITransfer && r.Terms.RefundOf == ""
-	named := r.NamesDFSP || r.Terms.PayeeTenant != owner.DefaultPayee
-	if !overScheme || !isTransfer || !named {
-		return r, nil
-	}
-	payout, _ := r.withLegs(owner)
-	fsp := payeeDFSP(s, payout)
-	if fsp == r.Terms.Payee.FSP {
-		return r, nil
-	}
-	r.Terms.Payee.FSP = fsp
-	variables := map[string]json.RawMessage{}
-	text, err := json.Marshal(r.Once.Variables)
-	if err == nil {
-		err = json.Unmarshal(text, &variables)
-	}
-	if err == nil {
-		variables[contract.VarPayee], err = json.Marshal(r.Terms.Payee)
-	}
-	r.Once.Variables = variables
-	return r, err
-}
-
-func (s *Starter) withoutLegs(ctx context.Context, owner tenant.Tenant, once sdk.Once) (sdk.Instance, bool, error) {
-	if len(owner.PayerLimits) > 0 && once.API != journal.APICollection {
-		reason := fmt.Sprintf("the flow %q has no legs, so it cannot apply the tenant's payerLimits", once.ProcessID)
-		if err := s.UnlessRepeated(ctx, once.OnceKey, &hooks.BindingError{Reason: reason}); err != nil {
-			return sdk.Instance{}, false, err
+	owner, _ := l.Tenants.Get(r.Terms.Owner())
+	flow := r.Once.ProcessID
+	cannotPayOut := flow == flows.MojaloopTransfer || flow == contract.PaymentBetweenAccounts
+	if owner.Scheme != tenant.SchemeMojaloop || !cannotPayOut {
+		instance, created, err := l.withLegs(ctx, l.attempt(r, owner))
+		lacksMoneyTasks := errors.Is(err, sdk.ErrNoSteps) && !hasLegs(flow)
+		if !lacksMoneyTasks && !errors.Is(err, intake.ErrNoPlace) {
+			return instance, created, err
 		}
 	}
-	return s.createWithoutLegs(ctx, once)
-}
-
-// receiveWithoutLegs starts a scheme's transfer in the flow that its tenant has bound. [Starter.StartIncoming] has found that it has no
-// money tasks, or that the transfer's id is taken.
-func (s *Starter) receiveWithoutLegs(ctx context.Context, once sdk.Once) (sdk.Instance, bool, error) {
-	owner, _ := s.tenants.Get(once.Tenant)
-	flow, err := FlowFor(owner, tenant.PurposeIncomingTransfer)
+	once, err := l.withoutLegs(r, owner)
 	if err != nil {
-		return s.repeat(ctx, once, err)
+		return l.Next.RejectIfNew(ctx, r.Once, err)
 	}
-	once.ProcessID = flow
-	if err := s.pin(ctx, &once); err != nil {
-		return sdk.Instance{}, false, err
-	}
-	return s.createWithoutLegs(ctx, once)
+	return l.create(ctx, once)
 }
 
-func (s *Starter) createWithoutLegs(ctx context.Context, once sdk.Once) (sdk.Instance, bool, error) {
-	if once.Journal != nil && hasLegs(once.ProcessID) { // The record of a superseded row has no journal, and moves no money.
-		reason := fmt.Sprintf("the flow %q needs legs, and this payment can have none", once.ProcessID)
-		return s.repeat(ctx, once, &hooks.BindingError{Reason: reason})
+// needsLegs reports whether a flow without legs would break an order. It uses no rail, stops neither for a confirmation nor for a date,
+// and does not hold a payment to the authority of the flow that has started it.
+func needsLegs(r intake.Request) bool {
+	return !r.Unplaced || r.Terms.ConfirmMillis != 0 || r.Terms.ExecuteAt != 0 || r.Terms.Start != nil
+}
+
+func hasLegs(flow string) bool {
+	return slices.ContainsFunc(flows.WithLegs(), func(f flows.Flow) bool { return f.ProcessID == flow })
+}
+
+func (l *Launcher) withLegs(ctx context.Context, r intake.Request) (sdk.Instance, bool, error) {
+	instance, created, err := l.Next.Launch(ctx, r)
+	if created || errors.Is(err, sdk.ErrNoSteps) {
+		l.ranWithLegs.Store(r.Once.ProcessID, created)
 	}
-	return s.Starter.CreateOnce(ctx, once)
+	return instance, created, err
+}
+
+// attempt returns the request for a flow that may have money tasks. An outage of a place rejects it only if the flow is known to.
+func (l *Launcher) attempt(r intake.Request, owner tenant.Tenant) intake.Request {
+	ran, _ := l.ranWithLegs.Load(r.Once.ProcessID)
+	r.Single = r.Single && (ran == true || hasLegs(r.Once.ProcessID))
+	if owner.Scheme != tenant.SchemeMojaloop && r.PayerAccount+r.PayeeAccount != "" { // It refunds a payment without legs.
+		r.Terms.Legs = journal.RecordedLegs(termsOf(r, owner))
+	}
+	return r
+}
+
+// create adds the hooks to the start of a payment without legs, such as a scheme's transfer. Any other start stays as it is.
+func (l *Launcher) create(ctx context.Context, once sdk.Once) (sdk.Instance, bool, error) {
+	if once.Journal != nil {
+		if _, isPayment := once.Journal.Variables.(observer.Terms); isPayment && hasLegs(once.ProcessID) {
+			return l.Next.RejectIfNew(ctx, once, unfit("the flow %q needs legs, and this payment can have none", once.ProcessID))
+		}
+	}
+	once, calls, err := hooks.Attach(l.Tenants, once)
+	if err == nil {
+		err = l.Next.CheckDeployed(ctx, calls)
+	}
+	if err != nil {
+		return l.Next.RejectIfNew(ctx, once, err)
+	}
+	return l.Next.Launch(ctx, intake.Request{Once: once})
+}
+
+func unfit(format string, args ...any) error {
+	return &hooks.BindingError{Reason: fmt.Sprintf(format, args...)}
 }

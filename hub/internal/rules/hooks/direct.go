@@ -10,7 +10,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 )
 
-// CheckDirectStart reports whether an instance that a client starts at the engine is a payment. Only a [Starter] attaches hooks, so
+// CheckDirectStart reports whether an instance that a client starts at the engine is a payment. Only the intake attaches hooks, so
 // such a start is an error if it names a tenant that has a screening or fees hook. processID is empty if it is unknown.
 func CheckDirectStart(tenants *tenant.Directory, processID, variables string) (isPayment bool, err error) {
 	if processID != "" && !isPaymentFlow(tenants, processID) {

@@ -1,6 +1,6 @@
 // Package hooks runs the screening, fees, committed and notification hooks that tenants bind to their payments.
 //
-// Every payment starts through a [Starter], which adds the bindings of its tenants to the start variables. The payment flow passes
+// [Bind] returns the bindings of a payment's tenants, which every payment gets among its start variables. The payment flow passes
 // them to the flow payment-hooks, whose job is [Run]. The other hooks are separate instances: the executor calls
 // [Screener.StartCommitted], and a companion instance calls [Notify].
 package hooks
@@ -28,16 +28,15 @@ func (e *BindingError) Error() string { return e.Reason }
 // GRPCStatus makes callers treat the error like a flow that is not deployed.
 func (e *BindingError) GRPCStatus() *status.Status { return status.New(codes.NotFound, e.Reason) }
 
-// Starter is a client that adds the hooks to every payment that it starts.
+// Starter is a client that checks whether the hooks of a payment can run.
 type Starter struct {
 	*sdk.Client
-	tenants  *tenant.Directory
 	deployed sync.Map // the contract.Binding values that the engine was found to have
 }
 
 // NewStarter wraps a client.
-func NewStarter(client *sdk.Client, tenants *tenant.Directory) *Starter {
-	return &Starter{Client: client, tenants: tenants}
+func NewStarter(client *sdk.Client) *Starter {
+	return &Starter{Client: client}
 }
 
 // UnlessRepeated returns the error that keeps a payment from starting, and nil if it has started before. A repeated request gets its

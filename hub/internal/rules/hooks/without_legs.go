@@ -2,7 +2,6 @@ package hooks
 
 import (
 	"cmp"
-	"context"
 	"encoding/json"
 	"fmt"
 
@@ -14,20 +13,6 @@ import (
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/internal/phee/observer"
 )
-
-// CreateOnce is that of the client, with hooks.
-func (s *Starter) CreateOnce(ctx context.Context, once sdk.Once) (sdk.Instance, bool, error) {
-	once, calls, err := Attach(s.tenants, once)
-	if err == nil {
-		err = s.CheckDeployed(ctx, calls)
-	}
-	if err != nil {
-		if err = s.UnlessRepeated(ctx, once.OnceKey, err); err != nil {
-			return sdk.Instance{}, false, err
-		}
-	}
-	return s.Client.CreateOnce(ctx, once)
-}
 
 // Attach adds the bound hooks to the start of a payment, and returns those that the payment has to pass. The bindings come from
 // the directory alone. Any other start is returned unchanged.
