@@ -91,7 +91,8 @@ func (p *Participant) startOf(b bulk, api, id, processID string, reserve bool, b
 	text, _ := canonical.JSON([]any{b.Source, b.ID, body}) // it was read from JSON
 	hash := sha256.Sum256(text)
 	return sdk.Once{
-		OnceKey: sdk.OnceKey{Tenant: p.Tenant, API: api, Key: id}, BodyHash: hash[:], ProcessID: processID, Journal: journalOf(start{Tenant: p.Tenant, Body: body}),
+		OnceKey: sdk.OnceKey{Tenant: p.Tenant, API: api, Key: id}, BodyHash: hash[:], ProcessID: processID,
+		Journal: p.journalOf(start{Tenant: p.Tenant, Body: body}),
 		Variables: bulkStart{BulkID: b.ID, start: start{
 			Tenant: p.Tenant, Source: b.Source, Version: b.Version, Body: body, Reserve: reserve, parties: partiesOf(body), Times: p.Times,
 			Net: isNetQuote(body),

@@ -71,7 +71,7 @@ func (p *Participant) await(ctx context.Context, engine JobEngine, b bulk, parts
 	step, cancel := context.WithTimeout(ctx, bulkStep)
 	defer cancel()
 	begin := func(ctx context.Context, one part) error {
-		err := startWithLegs(ctx, p.legs, b, one)
+		err := p.legs.startPart(ctx, b, one)
 		if errors.Is(err, sdk.ErrNoSteps) {
 			_, _, err = engine.CreateOnce(ctx, one.Once)
 		}

@@ -2,6 +2,7 @@ package mojaloop
 
 import (
 	"context"
+	"errors"
 
 	"golang.org/x/sync/errgroup"
 
@@ -30,10 +31,10 @@ func bulkTell(all Participants, engine JobEngine) sdk.Handler {
 					continue
 				}
 				group.Go(func() error {
-					if hasLegs, err := tellWithLegs(running, t.legs, in, transfer); hasLegs || err != nil {
+					if err := t.legs.notifyPart(running, in, transfer); !errors.Is(err, errPass) {
 						return err
 					}
-					return tellWithoutLegs(running, engine, in, transfer)
+					return t.Fallback.Notify(running, engine, in, transfer)
 				})
 			}
 			if err := group.Wait(); err != nil {

@@ -64,8 +64,8 @@ func reasonOf(code string) string {
 	return "the scheme responded with error " + code + ": " + fspiop.Lookup(code).Text
 }
 
-// rejection is a scheme's error as a result.
-func rejection(code string) contract.SchemeResult {
+// Rejection is a scheme's error as a result.
+func Rejection(code string) contract.SchemeResult {
 	return contract.SchemeResult{
 		Result:     contract.Result{Outcome: contract.Rejected, Code: contractCode(code), Reason: reasonOf(code), Source: contract.SourceScheme},
 		SchemeCode: code,
@@ -83,7 +83,7 @@ type rejections struct {
 // rejectionIn is rejection for an error callback, whose meaning also depends on its resource and sender. It counts those that report
 // the tenant's net debit cap.
 func (r *rejections) rejectionIn(resource fspiop.Resource, source, code string) contract.SchemeResult {
-	why := rejection(code)
+	why := Rejection(code)
 	reserves := resource == fspiop.Transfers || resource == fspiop.FXTransfers
 	position := code == fspiop.CodePayerLimit || code == fspiop.CodePayerLiquidity
 	if reserves && position && FromHub(r.hubIDs, source) {

@@ -22,6 +22,12 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
+// These are set in phee_test.go.
+var (
+	TheFallback Fallback
+	AllHandlers func(Participants, JobEngine) []sdk.Handler
+)
+
 // log is an engine and an inbox that only keep what they are given.
 type log struct {
 	mu        sync.Mutex
@@ -177,7 +183,8 @@ func newParticipant(t *testing.T, h *hub, change func(*Options)) *Participant {
 	t.Helper()
 	o := Options{
 		Tenant: "bluebank", Hub: h.URL, Secret: []byte(strings.Repeat("s", minSecret)), Now: func() time.Time { return noon },
-		Flows: Flows{Party: "party", Quote: "quote", Transfer: "transfer"}, Timeout: time.Minute, Log: slog.New(slog.DiscardHandler),
+		Fallback: TheFallback,
+		Flows:    Flows{Party: "party", Quote: "quote", Transfer: "transfer"}, Timeout: time.Minute, Log: slog.New(slog.DiscardHandler),
 	}
 	if change != nil {
 		change(&o)

@@ -95,8 +95,8 @@ func createdAt(p *Participant, m message) time.Time {
 	return time.Time{}
 }
 
-// instanceCreated returns when the instance that sends a quote request was created. Only ISO 20022 needs it, so it is zero otherwise.
-func instanceCreated(ctx context.Context, p *Participant, engine Lookup, requestID string) (time.Time, error) {
+// RequestCreated returns when the instance that sends a quote request was created. Only ISO 20022 needs it, so it is zero otherwise.
+func (p *Participant) RequestCreated(ctx context.Context, engine Lookup, requestID string) (time.Time, error) {
 	if !p.ISO20022 {
 		return time.Time{}, nil
 	}

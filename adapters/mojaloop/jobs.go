@@ -2,7 +2,6 @@ package mojaloop
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -43,15 +42,15 @@ type JobEngine interface {
 	Publish(ctx context.Context, m sdk.Message) error
 }
 
-// Handlers serves every job type of the vocabulary for the participants.
-func Handlers(all Participants, engine JobEngine) []sdk.Handler {
+// Handlers serves the participants' job types, with further ones that [Serve] has made.
+func Handlers(all Participants, engine JobEngine, further ...sdk.Handler) []sdk.Handler {
 	handlers := []sdk.Handler{
 		partyRequest(all, engine), partyRegister(all), partyRemove(all), partyHolder(all), partiesRegister(all),
 		quoteRequest(all, engine), partyAnswer(all), quoteAnswer(all), requestAnswer(all), errorAnswer(all),
 		requestSend(all, engine), requestQuery(all), bulkAnswer(all, engine), bulkQuery(all), bulkTell(all, engine),
 		otpSend(all, engine), authorizationAsk(all), authorizationAnswer(all), transactionQuery(all, engine),
 	}
-	handlers = append(handlers, handlersWithoutLegs(all, engine)...)
+	handlers = append(handlers, further...)
 	for i, h := range handlers {
 		handlers[i] = h.With(all.reads()...)
 	}
@@ -61,8 +60,6 @@ func Handlers(all Participants, engine JobEngine) []sdk.Handler {
 // answer is what the jobs write.
 type answer struct {
 	Result contract.SchemeResult `json:"result"`
-	// Credit replaces the flow's own variable; see fulfilAndConfirm.
-	Credit *contract.Result `json:"credit,omitempty"`
 }
 
 // task is one job of one participant.
@@ -84,14 +81,23 @@ func serve[In any](all Participants, jobType string, tenant func(In) string,
 func serveReading[Variables, In any](all Participants, jobType string, read func(Variables) In, tenant func(In) string,
 	do func(context.Context, task, In) sdk.Outcome[answer],
 ) sdk.Handler {
-	how := sdk.Handling[Variables, answer]{Calls: func(v Variables) string { return tenant(read(v)) }}
-	how.Do = func(ctx context.Context, job sdk.Job[Variables]) sdk.Outcome[answer] {
-		request := read(job.Variables)
-		p, known := all[tenant(request)]
+	return Serve(all, jobType, func(v Variables) string { return tenant(read(v)) },
+		func(ctx context.Context, p *Participant, job sdk.Job[Variables]) sdk.Outcome[answer] {
+			return do(ctx, task{p, job.JobInfo}, read(job.Variables))
+		})
+}
+
+// Serve makes a handler that gives each job to the participant of its tenant.
+func Serve[In, Out any](all Participants, jobType string, tenant func(In) string,
+	do func(context.Context, *Participant, sdk.Job[In]) sdk.Outcome[Out],
+) sdk.Handler {
+	how := sdk.Handling[In, Out]{Calls: tenant}
+	how.Do = func(ctx context.Context, job sdk.Job[In]) sdk.Outcome[Out] {
+		p, known := all[tenant(job.Variables)]
 		if !known {
-			return sdk.Fatal[answer](fmt.Errorf("tenant %q is not a Mojaloop participant: check hub.tenants", tenant(request)))
+			return sdk.Fatal[Out](fmt.Errorf("tenant %q is not a Mojaloop participant: check hub.tenants", tenant(job.Variables)))
 		}
-		return do(ctx, task{p, job.JobInfo}, request)
+		return do(ctx, p, job)
 	}
 	return sdk.HandleWith(jobType, how, sdk.Lease(lease), sdk.Urgent(), sdk.RetryBackoff(backoff), sdk.MaxJobs(128))
 }
@@ -104,22 +110,9 @@ func (t task) deliver(ctx context.Context, m message, result contract.SchemeResu
 
 // said answers the job by what became of its message.
 func (t task) said(what delivery, err error, result contract.SchemeResult) sdk.Outcome[answer] {
-	switch what {
-	case accepted:
-		result.Outcome = contract.Done
-		return sdk.Done(answer{Result: result})
-	case refused:
-		var no errRefused
-		errors.As(err, &no)
-		why := rejection(no.problem.Code)
-		result.Result, result.SchemeCode = why.Result, why.SchemeCode
-		return sdk.Done(answer{Result: result})
-	}
-	if t.job.Retries > 1 || sdk.IsBusy(err) {
+	if result, err = (Sent{what, err}).Result(t.job, result); err != nil {
 		return sdk.NotSent[answer](err)
 	}
-	// An earlier attempt may have arrived, whatever became of this one.
-	result.Result = contract.Result{Outcome: contract.Unknown, Reason: "the switch did not respond"}
 	return sdk.Done(answer{Result: result})
 }
 
@@ -140,7 +133,7 @@ func (t task) reply(ctx context.Context, m message, result contract.SchemeResult
 }
 
 // refuse answers a job without sending anything.
-func refuse(code string) sdk.Outcome[answer] { return sdk.Done(answer{Result: rejection(code)}) }
+func refuse(code string) sdk.Outcome[answer] { return sdk.Done(answer{Result: Rejection(code)}) }
 
 // version is the one to answer in.
 func (p *Participant) version(asked string) fspiop.Version {
@@ -150,8 +143,8 @@ func (p *Participant) version(asked string) fspiop.Version {
 	return p.Version
 }
 
-// pointInTime reads a time as FEEL writes it: 2026-11-22T10:00:00.123456Z, on Zeebe 2026-11-22T10:00:00.123@Etc/UTC.
-func pointInTime(text string) (time.Time, error) {
+// PointInTime reads a time as FEEL writes it: 2026-11-22T10:00:00.123456Z, on Zeebe 2026-11-22T10:00:00.123@Etc/UTC.
+func PointInTime(text string) (time.Time, error) {
 	bare, zone, named := strings.Cut(text, "@")
 	if !named {
 		t, err := time.Parse(time.RFC3339Nano, bare)

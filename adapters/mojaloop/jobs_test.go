@@ -8,6 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/google/uuid"
+
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/connectors/sdktest"
@@ -29,7 +31,7 @@ func newShop(t *testing.T, change func(*Options)) *shop {
 	h, l := newHub(t), newLog()
 	p := newParticipant(t, h, change)
 	gateway, client := sdktest.NewGateway(t)
-	sdktest.Run(t, client, Handlers(Participants{"bluebank": p}, l)...)
+	sdktest.Run(t, client, AllHandlers(Participants{"bluebank": p}, l)...)
 	return &shop{p, gateway, l, h}
 }
 
@@ -50,9 +52,8 @@ func (s *shop) do(t *testing.T, jobType string, request any, retries int32) cont
 
 // The ids of the exchange that the transaction otherID needs.
 var (
-	of, _       = exchangeIDs(otherID)
-	rateID      = of.request
-	exchangedID = of.conversion
+	rateID      = uuid.NewSHA1(uuid.MustParse(otherID), []byte("exchange rate")).String()
+	exchangedID = uuid.NewSHA1(uuid.MustParse(otherID), []byte("exchange")).String()
 )
 
 var party = contract.Party{Type: "MSISDN", ID: "2"}
@@ -340,7 +341,7 @@ func TestTransfersAreCheckedAgainstTheirQuote(t *testing.T) {
 				Condition: terms.Condition, Expiration: "2026-11-22T12:00:30.000Z",
 			}
 			c.change(&transfer, s.Participant)
-			got := s.do(t, contract.JobTransferCheck, incoming{Tenant: "bluebank", Source: "greenbank", Body: transfer}, 1)
+			got := s.do(t, contract.JobTransferCheck, contract.TransferCheck{Tenant: "bluebank", Source: "greenbank", Body: transfer}, 1)
 			if got.SchemeCode != c.code || (c.code == "") != (got.Outcome == contract.Done) || c.code == "" && got.Account != "blue-1" {
 				t.Errorf("%+v, want %q", got, c.code)
 			}
@@ -355,12 +356,12 @@ func TestPointInTime(t *testing.T) {
 		"2026-11-22T10:00:00.5@Etc/UTC": "2026-11-22T10:00:00.500Z", "2026-11-22T10:00:00@Europe/Berlin": "2026-11-22T09:00:00.000Z",
 		"2026-11-22T10:00:00.5+02:00": "2026-11-22T08:00:00.500Z",
 	} {
-		if got, err := pointInTime(text); err != nil || fspiop.FormatDateTime(got) != want {
+		if got, err := PointInTime(text); err != nil || fspiop.FormatDateTime(got) != want {
 			t.Errorf("%s is %s, %v; want %s", text, fspiop.FormatDateTime(got), err, want)
 		}
 	}
 	for _, text := range []string{"", "noon", "2026-11-22T10:00:00@Nowhere"} {
-		if got, err := pointInTime(text); err == nil {
+		if got, err := PointInTime(text); err == nil {
 			t.Errorf("%q is %v", text, got)
 		}
 	}

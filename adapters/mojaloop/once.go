@@ -9,6 +9,7 @@ import (
 	"github.com/payhub/payhub/adapters/mojaloop/ilp"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/platform/canonical"
 )
 
@@ -68,7 +69,7 @@ func partyOf(p fspiop.PartyIDInfo, fsp string) *contract.Party {
 func (s *Server) startOnce(r *request, api, id, processID string, variables any, again func(sdk.InstanceView)) *fspiop.Error {
 	key := sdk.OnceKey{Tenant: s.Tenant, API: api, Key: id}
 	_, created, err := s.engine.CreateOnce(r.Context(), sdk.Once{
-		OnceKey: key, BodyHash: r.hash(), ProcessID: processID, Variables: variables, Journal: journalOf(variables),
+		OnceKey: key, BodyHash: r.hash(), ProcessID: processID, Variables: variables, Journal: s.journalOf(variables),
 	})
 	switch {
 	case errors.Is(err, sdk.ErrKeyReused):
@@ -85,6 +86,23 @@ func (s *Server) startOnce(r *request, api, id, processID string, variables any,
 	}
 	again(view)
 	return nil
+}
+
+// journalOf is the journal of an instance that starts with these variables; nil unless it is an incoming transfer.
+func (p *Participant) journalOf(variables any) *sdk.Journal {
+	s, _ := variables.(start)
+	transfer, ok := s.Body.(fspiop.TransfersPost)
+	if !ok {
+		return nil
+	}
+	terms := payment.Terms{
+		TransactionID: transfer.TransferID, PayeeTenant: s.Tenant,
+		Amount: contract.Amount{Value: transfer.Amount.Amount, Currency: transfer.Amount.Currency},
+	}
+	if named := partiesOf(transfer); named.Payer != nil && named.Payee != nil {
+		terms.Payer, terms.Payee = *named.Payer, *named.Payee
+	}
+	return p.Fallback.Journal(terms)
 }
 
 // find reads what a request with an id has come to; found is false when nobody sent one, or somebody else did.

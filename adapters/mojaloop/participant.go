@@ -63,10 +63,11 @@ type Options struct {
 	// may be nil.
 	PasswordAccepted func(ctx context.Context, requestID string) error
 
-	Flows Flows
-	Times contract.Times   // limits that what the scheme starts begins with
-	Log   *slog.Logger     // nil is slog.Default()
-	Now   func() time.Time // nil is time.Now
+	Flows    Flows
+	Fallback Fallback         // required
+	Times    contract.Times   // limits that what the scheme starts begins with
+	Log      *slog.Logger     // nil is slog.Default()
+	Now      func() time.Time // nil is time.Now
 }
 
 // Tolerance is what a participant accepts from other DFSPs.
@@ -88,7 +89,7 @@ type Participant struct {
 	Options
 	// FXProviders are used before the scheme is queried for one. Set them before the participant is used.
 	FXProviders []FXProvider
-	// Paused reports whether the scheme's rail is paused, for flows without legs. It may be nil. Set it before the participant is used.
+	// Paused reports whether the scheme's rail is paused, for the [Fallback]. It may be nil. Set it before the participant is used.
 	Paused func(context.Context) bool
 	// NeverReserve makes payments with legs respond COMMITTED. Set it before the participant is used.
 	NeverReserve bool
@@ -135,6 +136,8 @@ func NewParticipant(o Options) (*Participant, error) {
 	switch {
 	case o.Tenant == "":
 		return nil, errors.New("mojaloop: a participant needs a tenant")
+	case o.Fallback == nil:
+		return nil, errors.New("mojaloop: a participant needs a fallback")
 	case !fspiop.IsFSPID(o.FSPID):
 		return nil, fmt.Errorf("mojaloop: fspId %q of tenant %s must have 1 to 32 characters", o.FSPID, o.Tenant)
 	case err != nil || hub.Host == "":

@@ -33,7 +33,7 @@ func (s *Server) putParticipants(r *request) *fspiop.Error {
 	for i, p := range body.PartyList {
 		result := contract.Result{Outcome: contract.Done, Source: contract.SourceScheme}
 		if p.ErrorInformation != nil {
-			result = rejection(p.ErrorInformation.ErrorCode).Result
+			result = Rejection(p.ErrorInformation.ErrorCode).Result
 		}
 		parties[i] = contract.RegisteredParty{Party: *partyOf(p.PartyID, ""), Result: result}
 	}

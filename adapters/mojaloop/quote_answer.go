@@ -44,7 +44,7 @@ func (v quoteAnswering) reply() quoteReply {
 func quoteAnswer(all Participants) sdk.Handler {
 	return serveReading(all, contract.JobQuoteAnswer, quoteAnswering.reply, func(r quoteReply) string { return r.Tenant },
 		func(ctx context.Context, t task, in quoteReply) sdk.Outcome[answer] {
-			at, err := pointInTime(in.Now)
+			at, err := PointInTime(in.Now)
 			if err != nil {
 				return sdk.Fatal[answer](err)
 			}

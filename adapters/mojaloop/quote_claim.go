@@ -1,12 +1,17 @@
 package mojaloop
 
 import (
+	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"strconv"
 
+	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/journal"
 	"github.com/payhub/payhub/internal/payment/railview"
 )
 
@@ -38,19 +43,11 @@ func (a attempts) claim(ctx context.Context, engine Keys, instance int64) (bool,
 			return err == nil, err
 		}
 		earlier, err := engine.Lookup(ctx, a.key(n))
-		if err != nil || !isVoid(earlier) {
+		if err != nil || !payment.IsReplaceable(journal.Read(earlier)) {
 			return false, err
 		}
 	}
 	return false, nil
-}
-
-// isVoid reports whether a transfer frees its quote. One without legs has no better proof than its state.
-func isVoid(transfer sdk.InstanceView) bool {
-	if p := railview.Of(transfer, railID); p != nil {
-		return p.Void
-	}
-	return stateOf(transfer) == contract.Aborted
 }
 
 // last returns the latest transfer, or nil if there is none with legs.
@@ -81,4 +78,38 @@ func claimQuote(ctx context.Context, p *Participant, engine Keys, quote quoted, 
 		}
 	}
 	return p.PaysRequest(ctx, engine, quote.Body, instance)
+}
+
+// PaysRequest links the request to pay that a quote follows to the transfer's instance. fits is false when the request asks for
+// something else, or when another transfer has paid it or still may. A quote that follows no request fits.
+func (p *Participant) PaysRequest(ctx context.Context, engine Keys, quote fspiop.QuotesPost, instance int64) (fits bool, err error) {
+	if !followsRequest(quote) {
+		return true, nil
+	}
+	id := cmp.Or(quote.TransactionRequestID, quote.TransactionID)
+	switch request, err := engine.Lookup(ctx, sdk.OnceKey{Tenant: p.Tenant, API: apiTransactionRequest, Key: id}); {
+	case errors.Is(err, sdk.ErrNotFound): // the payer may name the transaction in its answer: it is compared when the request is read
+	case err != nil:
+		return false, err
+	default:
+		var due contract.Due
+		_ = json.Unmarshal(request.Variables, &due) // what cannot be read is the same as nothing else
+		payee := quote.Payee.PartyIDInfo
+		paid, err := payeeAmounts(quote)
+		if err != nil || !due.Same(contract.Due{
+			Payee:  contract.Party{Type: payee.PartyIDType, ID: payee.PartyIdentifier, SubID: payee.PartySubIDOrType},
+			Amount: paid.TransferAmount,
+		}) {
+			return false, nil
+		}
+	}
+	holder, next, err := p.Fallback.Attempts(ctx, engine, p.Tenant, id)
+	if err != nil || holder != 0 {
+		return err == nil && holder == instance, err // the same transfer may be checked twice
+	}
+	err = engine.Bind(ctx, next, instance)
+	if errors.Is(err, sdk.ErrKeyReused) {
+		return false, nil
+	}
+	return err == nil, err
 }

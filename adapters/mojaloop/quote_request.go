@@ -19,14 +19,14 @@ type quoting struct {
 	ChannelRequest json.RawMessage   `json:"channelRequest"`
 }
 
-// channelRequest is the body of POST /channel/transfer, as far as a quote depends on it.
-type channelRequest struct {
+// ChannelRequest is the body of POST /channel/transfer, as far as a quote depends on it.
+type ChannelRequest struct {
 	fspiop.QuoteDetails
 	Amount contract.Amount `json:"amount"`
 }
 
-// readChannelRequest reads the variable channelRequest, which is JSON in a string. Members of another shape stay empty.
-func readChannelRequest(variable json.RawMessage) (r channelRequest) {
+// ReadChannelRequest reads the variable channelRequest, which is JSON in a string. Members of another shape stay empty.
+func ReadChannelRequest(variable json.RawMessage) (r ChannelRequest) {
 	var text string
 	if json.Unmarshal(variable, &text) == nil {
 		_ = json.Unmarshal([]byte(text), &r)
@@ -45,13 +45,13 @@ func quoteRequest(all Participants, engine Creator) sdk.Handler {
 			if !ok {
 				return refuse(fspiop.CodeValidation)
 			}
-			if outcome, stops := stopsWithoutLegs(ctx, t); stops {
-				return outcome
+			if why, stops := t.Fallback.StopQuote(ctx, t.Participant, t.job); stops {
+				return sdk.Done(answer{Result: contract.SchemeResult{Result: why}})
 			}
 			if outcome, stops := stopsAtWrongDFSP(ctx, t, engine, r.Payee, r.PayeeFSP); stops {
 				return outcome
 			}
-			if err := t.leadsHere(ctx, engine, id); err != nil {
+			if err := t.BindRequest(ctx, engine, id, t.job.ProcessInstanceKey); err != nil {
 				return sdk.NotSent[answer](err)
 			}
 			body := fspiop.QuotesPost{
@@ -60,7 +60,7 @@ func quoteRequest(all Participants, engine Creator) sdk.Handler {
 				Payee:           fspiop.Party{PartyIDInfo: partyID(r.Payee, r.PayeeFSP)},
 				TransactionType: fspiop.TransactionType{Scenario: "TRANSFER", Initiator: "PAYER", InitiatorType: "CONSUMER"},
 			}
-			body.Describe(readChannelRequest(in.ChannelRequest).QuoteDetails)
+			body.Describe(ReadChannelRequest(in.ChannelRequest).QuoteDetails)
 			if r.TransactionRequestID != "" {
 				body.TransactionType.Initiator = "PAYEE"
 			}
@@ -68,7 +68,7 @@ func quoteRequest(all Participants, engine Creator) sdk.Handler {
 				body.TransactionType.Scenario, body.TransactionType.RefundInfo = "REFUND", &fspiop.RefundInfo{OriginalTransactionID: r.RefundOf}
 			}
 			m := message{method: http.MethodPost, resource: fspiop.Quotes, version: t.Version, destination: r.PayeeFSP, body: body}
-			created, err := instanceCreated(ctx, t.Participant, engine, id)
+			created, err := t.RequestCreated(ctx, engine, id)
 			if err != nil {
 				return sdk.NotSent[answer](err)
 			}
@@ -77,9 +77,9 @@ func quoteRequest(all Participants, engine Creator) sdk.Handler {
 		})
 }
 
-// leadsHere makes the id of a question lead to the instance that asks it.
-func (t task) leadsHere(ctx context.Context, engine Keys, id string) error {
-	return bindIfFree(ctx, engine, sdk.OnceKey{Tenant: t.Tenant, API: contract.APISchemeQuotesSent, Key: id}, t.job.ProcessInstanceKey)
+// BindRequest makes the id of a request lead to the instance that sends it.
+func (p *Participant) BindRequest(ctx context.Context, engine Keys, id string, instance int64) error {
+	return bindIfFree(ctx, engine, sdk.OnceKey{Tenant: p.Tenant, API: contract.APISchemeQuotesSent, Key: id}, instance)
 }
 
 // bindIfFree does nothing if the key is taken, or if the engine has no keys.

@@ -1,7 +1,10 @@
 package mojaloop
 
 import (
+	"cmp"
+	"context"
 	"encoding/json"
+	"errors"
 
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
 	"github.com/payhub/payhub/connectors/sdk"
@@ -70,6 +73,34 @@ func (s *Server) putQuote(r *request) *fspiop.Error {
 		return s.failed(string(r.Resource), err)
 	}
 	return s.receive(r, c)
+}
+
+// payerAmounts completes a response whose transfer amount differs from the payment's by the payee's fee and commission, or rejects it.
+// It leaves every other response as it is: the flow accepts the payment's own amount, whatever is said about fees, and no other.
+func (s *Server) payerAmounts(ctx context.Context, quoteID string, terms fspiop.QuotesPut, c *callback) error {
+	if terms.PayeeFSPFee == nil && terms.PayeeFSPCommission == nil {
+		return nil
+	}
+	view, err := s.engine.Lookup(ctx, sdk.OnceKey{Tenant: s.Tenant, API: contract.APISchemeQuotesSent, Key: quoteID})
+	if errors.Is(err, sdk.ErrNotFound) || errors.Is(err, sdk.ErrNotSupported) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	asked, feesOnTop, isOpen := s.Fallback.QuotedAmount(view)
+	if !isOpen {
+		return nil
+	}
+	debit, err := payerDebit(asked, feesOnTop, terms, cmp.Or(s.MaxFeePercent, defaultMaxFeePercent))
+	if err != nil {
+		c.answer.Outcome, c.answer.Code = contract.Rejected, contract.CodeLimitExceeded
+		c.answer.SchemeCode, c.answer.Reason = fspiop.CodePayerLimit, err.Error()
+	}
+	if c.charges.Debit = debit; debit.Value != "" && terms.PayeeFSPFee != nil {
+		c.charges.Fee = contract.Amount{Value: terms.PayeeFSPFee.Amount, Currency: terms.PayeeFSPFee.Currency}
+	}
+	return nil
 }
 
 // id is the one in the path, in the form of any version.

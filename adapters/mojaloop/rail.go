@@ -22,8 +22,8 @@ const issuer = "mojaloop"
 
 // The defaults of times.graceSeconds and times.transferTimeout, in seconds.
 const (
-	defaultGrace           = 30
-	defaultTransferTimeout = 15
+	DefaultGrace           = 30
+	DefaultTransferTimeout = 15
 )
 
 // RailEngine is what a [Rail] needs of the engine; *sdk.Client is one.
@@ -100,7 +100,7 @@ func orDefault(set contract.Seconds, standard time.Duration) time.Duration {
 }
 
 func (r *Rail) pollEvery() time.Duration {
-	const standard = defaultTransferTimeout * time.Second
+	const standard = DefaultTransferTimeout * time.Second
 	return min(orDefault(r.Times.Transfer, standard), orDefault(r.Times.Patch, standard))
 }
 
@@ -134,7 +134,7 @@ func (r *Rail) bindID(ctx context.Context, p *rail.Payment, id string) error {
 
 // rejectedWith is an error of the scheme as the result of an operation.
 func rejectedWith(code string) rail.Result {
-	why := rejection(code)
+	why := Rejection(code)
 	return rail.Result{State: rail.Rejected, Code: why.Code, Reason: why.Reason}
 }
 
@@ -156,7 +156,7 @@ func resultOf(what delivery, err error, transferID string) rail.Result {
 	case notSent:
 		return rail.Result{State: rail.NotSent, Busy: errors.As(err, &busy), Reason: "the switch cannot be reached"}
 	case refused:
-		return rail.Result{Reason: rejection(codeOf(err)).Reason}
+		return rail.Result{Reason: Rejection(codeOf(err)).Reason}
 	}
 	return rail.Result{Reason: "the switch did not respond"}
 }

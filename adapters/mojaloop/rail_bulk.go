@@ -14,8 +14,8 @@ import (
 // Each transfer of a received bulk is a payment with legs. It differs from a single transfer only in that the bulk's flow sends its
 // response, and passes the switch's notice on.
 
-// startWithLegs returns sdk.ErrNoSteps if a flow without legs has to take the part. s may be nil.
-func startWithLegs(ctx context.Context, s *railServer, b bulk, one part) error {
+// startPart returns sdk.ErrNoSteps if the part is not for the rail. s may be nil.
+func (s *railServer) startPart(ctx context.Context, b bulk, one part) error {
 	if s == nil || b.Resource != fspiop.BulkTransfers {
 		return sdk.ErrNoSteps
 	}
@@ -36,24 +36,21 @@ func (p *part) readLegs(b bulk, seen *railview.Payment) {
 	}
 }
 
-// tellWithLegs stores the state that a bulk's callback has for one transfer. s may be nil.
-func tellWithLegs(ctx context.Context, s *railServer, news contract.BulkNews, one contract.BulkTransferState) (hasLegs bool, err error) {
+// notifyPart stores the state that a bulk's callback has for one transfer, or returns errPass. s may be nil.
+func (s *railServer) notifyPart(ctx context.Context, news contract.BulkNews, one contract.BulkTransferState) error {
 	if s == nil {
-		return false, nil
+		return errPass
 	}
 	seen, err := s.paymentAt(ctx, s.key(contract.APISchemeTransfers, one.TransferID))
-	if errors.Is(err, errPass) {
-		return false, nil
-	}
 	if err != nil {
-		return false, err
+		return err
 	}
 	if o, _ := offerOf(seen.Details); o.BulkID != news.BulkID || !FromHub(s.HubIDs, news.Source) {
-		return true, nil // it proves nothing, and the payment queries the switch itself
+		return nil // it proves nothing, and the payment queries the switch itself
 	}
 	err = s.storeNotice(ctx, seen, report{id: one.TransferID, source: news.Source, state: one.State})
 	if errors.Is(err, errPass) { // the job ends in an incident
-		return true, fmt.Errorf("the switch reports transfer %s as %s, which contradicts its payment", one.TransferID, one.State)
+		return fmt.Errorf("the switch reports transfer %s as %s, which contradicts its payment", one.TransferID, one.State)
 	}
-	return true, err
+	return err
 }

@@ -155,7 +155,7 @@ func (s *railServer) storeNotice(ctx context.Context, p *railview.Payment, said 
 	switch {
 	case said.code == "":
 	case p.Converts: // its transfer counts against the provider's net debit cap, and not against ours
-		why = rejection(said.code)
+		why = Rejection(said.code)
 	default:
 		why = s.rejectionIn(fspiop.Transfers, said.source, said.code)
 	}

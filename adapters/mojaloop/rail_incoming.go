@@ -7,9 +7,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
-	"github.com/payhub/payhub/adapters/mojaloop/ilp"
 	"github.com/payhub/payhub/connectors/rail"
-	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 )
 
@@ -52,30 +50,19 @@ func (r *Rail) checkOffer(ctx context.Context, op rail.Operation) (rail.Quote, r
 		result.Reason = "the transfer was rejected with error " + code + ": " + fspiop.Lookup(code).Text
 		return terms, result
 	}
-	packet, err := ilp.Parse(o.Body.ILPPacket)
-	if err != nil || o.Body.Amount != amountOf(wire(op.Amount)) {
+	if o.Body.Amount != amountOf(wire(op.Amount)) {
 		return refuse(fspiop.CodeValidation)
 	}
-	id, _ := packet.IDs()
-	quote, err := r.quote(ctx, r.engine, id)
-	switch {
-	case errors.Is(err, errNoTerms) && p.Now.Sub(p.AcceptedAt) < termsWait:
+	switch checked, err := r.CheckTransfer(ctx, r.engine, o.Body, p.Journal); {
+	case errors.Is(err, ErrNoTerms) && p.Now.Sub(p.AcceptedAt) < termsWait:
 		terms.Wait = 100 * time.Millisecond
 		return terms, rail.Result{State: rail.Pending}
-	case errors.Is(err, errNoTerms), errors.Is(err, sdk.ErrNotFound):
+	case errors.Is(err, ErrNoTerms):
 		return refuse(fspiop.CodeQuoteNotFound)
 	case err != nil:
-		return terms, rail.Result{Reason: "the quote cannot be read"}
-	}
-	if code := r.compare(incoming{Tenant: r.Tenant, Source: o.Source, Body: o.Body}, packet, quote, r.Now()); code != "" {
-		return refuse(code)
-	}
-	fits, err := claimQuote(ctx, r.Participant, r.engine, quote, p.ID, p.Journal)
-	if err != nil {
-		return terms, rail.Result{Reason: "the transfer cannot be linked to its quote"}
-	}
-	if !fits {
-		return refuse(fspiop.CodeValidation)
+		return terms, rail.Result{Reason: "the transfer cannot be checked against its quote"}
+	case checked.Outcome != contract.Done:
+		return refuse(checked.SchemeCode)
 	}
 	return terms, rail.Result{State: rail.Done}
 }

@@ -39,7 +39,7 @@ type transfer struct {
 
 // absentFrom is the time from which no request can still create the transfer.
 func (t transfer) absentFrom() time.Time {
-	return t.expiration.Add(orDefault(t.Times.Grace, defaultGrace*time.Second))
+	return t.expiration.Add(orDefault(t.Times.Grace, DefaultGrace*time.Second))
 }
 
 // outcome returns what the switch's notices prove.

@@ -52,7 +52,7 @@ func (r *Rail) sendTransfer(ctx context.Context, op rail.Operation) rail.Result 
 	what, err := send(ctx)
 	// No other request has had this id, unless a restore has lost its record.
 	if code := codeOf(err); what == refused && p.RestoredAt.IsZero() && code != fspiop.CodeModifiedRequest {
-		return abortedBy(op, id, rejection(code))
+		return abortedBy(op, id, Rejection(code))
 	}
 	return resultOf(what, err, id)
 }

@@ -91,7 +91,7 @@ func (c conversion) findProvider(ctx context.Context) rail.Result {
 		return rail.Result{State: rail.Done}
 	}
 	source, target := string(c.op.Amount.Currency), string(p.Target.Currency)
-	provider := fxProviderFor(c.FXProviders, source, target)
+	provider := c.FXProviderFor(source, target)
 	if provider == "" {
 		key := "FXP/" + source + "/" + target
 		m := message{method: http.MethodGet, resource: fspiop.Services, version: fspiop.V2_0, path: "/" + key}
@@ -134,9 +134,9 @@ type FXProvider struct {
 	Currencies []string
 }
 
-// fxProviderFor returns the fspId of the first configured provider that converts between two currencies, or "" if there is none.
-func fxProviderFor(providers []FXProvider, source, target string) string {
-	for _, provider := range providers {
+// FXProviderFor returns the fspId of the first configured provider that converts between two currencies, or "" if there is none.
+func (p *Participant) FXProviderFor(source, target string) string {
+	for _, provider := range p.FXProviders {
 		both := slices.Contains(provider.Currencies, source) && slices.Contains(provider.Currencies, target)
 		if both || len(provider.Currencies) == 0 {
 			return provider.FSPID

@@ -18,7 +18,7 @@ import (
 
 // Starter is the hub's side of the transfers that the switch offers.
 type Starter interface {
-	// StartIncoming starts the payment of a transfer. It returns sdk.ErrNoSteps if a flow without legs has to take it.
+	// StartIncoming starts the payment of a transfer. It returns sdk.ErrNoSteps to leave it to the [Fallback].
 	StartIncoming(ctx context.Context, once sdk.Once, terms payment.Terms) (created bool, err error)
 	// CheckQuote runs the payee's hooks. The result has no outcome while one is running.
 	CheckQuote(ctx context.Context, id string, terms payment.Terms, payee payment.Leg) (contract.HookRun, error)
@@ -126,7 +126,7 @@ func (s *railServer) receiveOffer(r *request) error {
 // errUnpayable means that a transfer's packet is none that we have issued, or that its amount does not fit its currency.
 var errUnpayable = errors.New("the transfer has no valid parties or amount")
 
-// startOffer starts the payment of a transfer once. It returns sdk.ErrNoSteps if a flow without legs has to take it.
+// startOffer starts the payment of a transfer once. It returns sdk.ErrNoSteps to leave it to the [Fallback].
 func (s *railServer) startOffer(ctx context.Context, o offer, hash []byte) (created bool, err error) {
 	quote := unpack(o.Body.ILPPacket)
 	terms, payable := incomingTerms(s.Tenant, quote.QuotesPost, o.Body)

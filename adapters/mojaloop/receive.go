@@ -21,8 +21,8 @@ const (
 	apiTransactionRequest = "transactionRequest" // of requests to pay that we send
 )
 
-// patience is how long, in seconds, a callback is kept for somebody to wait for it: the flow may be on its way there.
-const patience = 60
+// CallbackTTL is how long, in seconds, a callback is kept for somebody to wait for it: the flow may be on its way there.
+const CallbackTTL = 60
 
 // keptHeaders are those of a callback that people may need; signatures and credentials are not.
 var keptHeaders = []string{"Content-Type", "Date", fspiop.HeaderSource, fspiop.HeaderDestination, fspiop.HeaderProxy, "Traceparent", "Tracestate"}
@@ -55,7 +55,7 @@ func (s *Server) receive(r *request, c callback) *fspiop.Error {
 		return s.failed(string(r.Resource), err)
 	}
 	in := contract.Inbound{
-		Tenant: s.Tenant, Channel: contract.ChannelMojaloop, Source: r.Source, PatienceSeconds: patience,
+		Tenant: s.Tenant, Channel: contract.ChannelMojaloop, Source: r.Source, PatienceSeconds: CallbackTTL,
 		Name: "mojaloop." + string(r.Resource), Key: contract.SchemeKey(s.Tenant, c.key), Variables: variables, Facts: c.facts,
 		Raw: contract.RawMessage{
 			Method: r.Method, Path: r.URL.EscapedPath(), Headers: map[string]string{}, Body: string(r.original), ReceivedAt: s.Now().UTC(),

@@ -45,7 +45,7 @@ func requestSend(all Participants, engine Creator) sdk.Handler {
 			if uuid.Validate(r.RequestID) != nil {
 				return refuse(fspiop.CodeValidation)
 			}
-			expires, err := pointInTime(r.Expiration)
+			expires, err := PointInTime(r.Expiration)
 			if err != nil {
 				return sdk.Fatal[answer](err)
 			}

@@ -15,7 +15,7 @@ import (
 func transactionQuery(all Participants, engine Keys) sdk.Handler {
 	return serve(all, contract.JobTransactionQuery, func(r contract.TransactionQuery) string { return r.Tenant },
 		func(ctx context.Context, t task, r contract.TransactionQuery) sdk.Outcome[answer] {
-			if err := t.leadsHere(ctx, engine, r.TransactionID); err != nil {
+			if err := t.BindRequest(ctx, engine, r.TransactionID, t.job.ProcessInstanceKey); err != nil {
 				return sdk.NotSent[answer](err)
 			}
 			return t.deliver(ctx, message{

@@ -1,10 +1,12 @@
 package mojaloop
 
 import (
+	"errors"
 	"net/http"
 	"net/url"
 
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
+	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 )
 
@@ -38,6 +40,28 @@ func (s *Server) getTransaction(r *request) *fspiop.Error {
 		method: http.MethodPut, resource: fspiop.Transactions, path: "/" + url.PathEscape(id), version: s.version(r.answerVersion()), destination: r.Source, body: body,
 	})
 	return nil
+}
+
+// sent reads a payment of a customer of ours, for the institution that it goes to.
+func (s *Server) sent(r *request, id string) (t received, found bool, problem *fspiop.Error) {
+	key := sdk.OnceKey{Tenant: s.Tenant, API: apiTransfer, Key: id}
+	view, err := s.engine.Lookup(r.Context(), key)
+	switch {
+	case errors.Is(err, sdk.ErrNotFound):
+		return t, false, nil
+	case err != nil:
+		return t, false, s.failed(string(r.Resource), err)
+	}
+	// The payee may still have been paid, and a requester that receives REJECTED asks the payer again.
+	state, at, err := s.Fallback.State(r.Context(), s.engine, key, view)
+	if err != nil {
+		return t, false, s.failed(string(r.Resource), err)
+	}
+	t.State = string(state)
+	if !at.IsZero() {
+		t.CompletedAt = fspiop.FormatDateTime(at)
+	}
+	return t, FromHub(s.HubIDs, r.Source) || asked(view.Variables) == r.Source, nil
 }
 
 // putTransaction serves PUT /transactions/{ID} (§6.8.4.1).

@@ -63,7 +63,7 @@ func (s *Server) sayTransfer(r *request, id string, t received) {
 	if t.State == fspiop.StateReceived && t.CompletedAt != "" { // credited, and not yet confirmed by the switch
 		t.State = fspiop.StateCommitted
 	}
-	if at, err := pointInTime(t.CompletedAt); err == nil { // the flow writes it as FEEL does
+	if at, err := PointInTime(t.CompletedAt); err == nil { // the flow writes it as FEEL does
 		t.CompletedAt = fspiop.FormatDateTime(at)
 	}
 	switch {
@@ -99,7 +99,7 @@ func (s *Server) putTransfer(r *request) *fspiop.Error {
 		}
 		answer.Condition = condition
 	}
-	if s.confirmsCredit(r, id, answer) {
+	if FromHub(s.HubIDs, r.Source) && s.Fallback.IsRepeat(r.Context(), s.engine, s.Tenant, id, answer) {
 		return nil
 	}
 	return s.receive(r, callback{key: id, unique: true, answer: answer, facts: contract.Facts{State: body.TransferState}})

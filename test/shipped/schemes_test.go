@@ -11,6 +11,7 @@ import (
 	"sync"
 
 	"github.com/payhub/payhub/adapters/mojaloop"
+	mojaloopphee "github.com/payhub/payhub/adapters/mojaloop/phee"
 	"github.com/payhub/payhub/connectors/gsma"
 	"github.com/payhub/payhub/connectors/mpesa"
 	"github.com/payhub/payhub/connectors/sdk"
@@ -32,12 +33,13 @@ func mojaloopTransfer() connector {
 		Start: start(contract.JobTransferPrepare, func(s sdktest.Setup) []sdk.Handler {
 			p, err := mojaloop.NewParticipant(mojaloop.Options{
 				Tenant: "green", Hub: s.Target.URL(), Secret: []byte(strings.Repeat("s", 32)), Timeout: s.CallTimeout,
-				OAuth: mojaloop.OAuth{TokenURL: s.Target.URL() + "/token", ClientID: "green", ClientSecret: s.Secrets["HUB"]},
+				Fallback: mojaloopphee.Fallback{},
+				OAuth:    mojaloop.OAuth{TokenURL: s.Target.URL() + "/token", ClientID: "green", ClientSecret: s.Secrets["HUB"]},
 			})
 			if err != nil {
 				panic(err)
 			}
-			return mojaloop.Handlers(mojaloop.Participants{"green": p}, nil)
+			return mojaloopphee.Handlers(mojaloop.Participants{"green": p}, nil)
 		}),
 		Target: target(sdktest.API{
 			Send: func(r *http.Request, body []byte) (string, bool) {

@@ -39,7 +39,7 @@ func openMojaloop(h *Host, tenants []tenant.Tenant) (Scheme, error) {
 			}
 		}
 	}
-	return Scheme{Handlers: mojaloop.Handlers(all, h.starter)}, serveScheme(h.node, h.listeners, mux)
+	return Scheme{Handlers: schemeHandlers(all, h.starter)}, serveScheme(h.node, h.listeners, mux)
 }
 
 // participantsOf returns the participants of the wanted tenants, which must be of the scheme mojaloop.
@@ -59,7 +59,8 @@ func participantsOf(h *Host, tenants []tenant.Tenant, wanted func(tenant.Tenant)
 // openParticipant opens a tenant's client of the switch. client is nil if the participant will serve no request.
 func openParticipant(n *node, t tenant.Tenant, client *sdk.Client) (*mojaloop.Participant, error) {
 	return participant.Open(participant.Node{
-		Node: n.outbound(), Client: client, Metrics: n.telemetry, Background: n.background, OnWarnings: n.onWarnings,
+		Fallback: schemeFallback,
+		Node:     n.outbound(), Client: client, Metrics: n.telemetry, Background: n.background, OnWarnings: n.onWarnings,
 	}, t)
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/mojaloop"
+	mojaloopphee "github.com/payhub/payhub/adapters/mojaloop/phee"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/internal/config/netconf"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
@@ -81,6 +82,12 @@ func openPhee(h *Host, tenants []tenant.Tenant) (Scheme, error) {
 	}
 	return Scheme{Handlers: shared}, err
 }
+
+// The Mojaloop adapter has further jobs for flows without legs, and leaves their transfers to a fallback.
+var (
+	schemeHandlers = mojaloopphee.Handlers
+	schemeFallback = mojaloopphee.Fallback{}
+)
 
 // schemeServer serves the switch's requests to a tenant.
 func schemeServer(h *Host, t tenant.Tenant, p *mojaloop.Participant) *mojaloop.Server {

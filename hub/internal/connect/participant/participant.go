@@ -28,8 +28,9 @@ import (
 type Node struct {
 	connect.Node
 	// Client is nil if the participant will serve no request.
-	Client  *sdk.Client
-	Metrics Metrics
+	Client   *sdk.Client
+	Metrics  Metrics
+	Fallback mojaloop.Fallback
 	// Background runs a function until the node stops.
 	Background func(func(context.Context))
 	// OnWarnings adds a source to the node's health.
@@ -48,6 +49,7 @@ func Open(n Node, t tenant.Tenant) (*mojaloop.Participant, error) {
 	o := mojaloop.Options{
 		Tenant: t.ID, FSPID: m.FSPID, Hub: m.Hub, HubIDs: m.HubIDs, Version: fspiop.ParseVersion(m.Version),
 		Reserve: m.Reserve != nil && *m.Reserve, Times: t.FlowTimes(), Log: n.Log, ISO20022: m.Format == tenant.FormatISO20022,
+		Fallback:  n.Fallback,
 		Tolerance: mojaloop.Tolerance{UnsignedParties: m.UnsignedParties, MaxFeePercent: m.MaxFeePercent},
 		OAuth:     mojaloop.OAuth{TokenURL: m.OAuth.TokenURL, ClientID: m.OAuth.ClientID, ClientSecret: m.OAuth.ClientSecret},
 		Flows: mojaloop.Flows{

@@ -6,6 +6,7 @@ import (
 
 	"github.com/payhub/payhub/adapters/ams"
 	adapter "github.com/payhub/payhub/adapters/mojaloop"
+	mojaloopphee "github.com/payhub/payhub/adapters/mojaloop/phee"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/clients/api"
@@ -42,7 +43,7 @@ func (w *Workers) Published(
 	switch {
 	case len(participants) > 0:
 		parts.Scheme = scheme.Confirming{Scheme: scheme.New(participants, w.Engine, time.Now), Log: w.Engine}
-		parts.Outcome = adapter.NewOutcomes(participants, w.Engine, api.TransferAPIs()...).Query
+		parts.Outcome = mojaloopphee.NewOutcomes(participants, w.Engine, api.TransferAPIs()...).Query
 	case isDev:
 		parts.Scheme = switchsim.New(parts.Inbound, directory(parts.Tenants, systems))
 	}

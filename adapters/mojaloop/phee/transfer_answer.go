@@ -1,4 +1,4 @@
-package mojaloop
+package phee
 
 import (
 	"cmp"
@@ -7,7 +7,9 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/payhub/payhub/adapters/mojaloop"
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
+	"github.com/payhub/payhub/adapters/mojaloop/ilp"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 )
@@ -32,35 +34,34 @@ func (f fulfilling) endsOnCompletion() bool {
 // transferAnswer serves contract.JobTransferAnswer: RESERVED or COMMITTED with the fulfilment (API §6.7.4.1).
 //
 // Every attempt has the timestamp of the first, also in flows that pass a new one: the switch responds 3106 to a changed body.
-func transferAnswer(all Participants, engine Lookup) sdk.Handler {
-	read := func(v fulfilling) fulfilling { return v }
-	return serveReading(all, contract.JobTransferAnswer, read, func(v fulfilling) string { return v.Request.Tenant },
+func transferAnswer(all mojaloop.Participants, engine mojaloop.Lookup) sdk.Handler {
+	return serve(all, contract.JobTransferAnswer, func(v fulfilling) string { return v.Request.Tenant },
 		func(ctx context.Context, t task, in fulfilling) sdk.Outcome[answer] {
 			reply := in.Request
 			var previous contract.SchemeResult
 			_ = json.Unmarshal(in.Answered, &previous) // a custom flow may use the name for something else
-			at, err := pointInTime(cmp.Or(previous.At, reply.At))
+			at, err := mojaloop.PointInTime(cmp.Or(previous.At, reply.At))
 			if err != nil {
 				return sdk.Fatal[answer](err)
 			}
 			result := contract.SchemeResult{At: fspiop.FormatDateTime(at)}
-			m, err := t.transferMessage(reply, result.At)
-			if err != nil {
-				return sdk.Fatal[answer](err)
+			sealed, err := ilp.Fulfil(t.Secret, reply.ILPPacket)
+			switch {
+			case err != nil:
+				return sdk.Fatal[answer](fmt.Errorf("transfer %s: %w", reply.TransferID, err))
+			case reply.Destination == "": // It is part of a bulk's response.
+				result.Outcome = contract.Done
+				return sdk.Done(answer{Result: result})
+			case in.endsOnCompletion():
+				return fulfilAndConfirm(ctx, t, reply, engine, sealed.Condition, at)
 			}
-			if m.destination == "" {
-				return t.reply(ctx, m, result)
-			}
-			if in.endsOnCompletion() {
-				return fulfilAndConfirm(ctx, t, in, engine, m, at)
-			}
-			what, err := t.send(ctx, m)
-			if what == refused {
-				t.Log.Warn("the switch rejected a fulfilment", "transferId", reply.TransferID, "error", err)
+			sent := t.Fulfil(ctx, reply, at)
+			if sent.Refused() {
+				t.Log.Warn("the switch rejected a fulfilment", "transferId", reply.TransferID, "error", sent.Err)
 				if previous.Outcome == contract.Rejected && t.Now().Sub(at) > lastingRejection {
-					return sdk.Fatal[answer](fmt.Errorf("the switch keeps rejecting the fulfilment; check this node's clock and keys: %w", err))
+					return sdk.Fatal[answer](fmt.Errorf("the switch keeps rejecting the fulfilment; check this node's clock and keys: %w", sent.Err))
 				}
 			}
-			return t.said(what, err, result)
+			return t.complete(sent, result)
 		})
 }

@@ -1,13 +1,13 @@
-package mojaloop
+package phee
 
 import (
 	"context"
-	"net/http"
 	"net/url"
 	"time"
 
 	"github.com/google/uuid"
 
+	"github.com/payhub/payhub/adapters/mojaloop"
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
@@ -15,9 +15,10 @@ import (
 
 // exchangeAsk serves contract.JobExchangeAsk: ask who exchanges two currencies, then that institution what the payment costs. The ids
 // derive from the transaction: a repeat sends the same bytes.
-func exchangeAsk(all Participants, engine JobEngine) sdk.Handler {
-	return serve(all, contract.JobExchangeAsk, func(r contract.ExchangeAsk) string { return r.Tenant },
-		func(ctx context.Context, t task, r contract.ExchangeAsk) sdk.Outcome[answer] {
+func exchangeAsk(all mojaloop.Participants, engine mojaloop.JobEngine) sdk.Handler {
+	return serve(all, contract.JobExchangeAsk, func(v contract.Request[contract.ExchangeAsk]) string { return v.Request.Tenant },
+		func(ctx context.Context, t task, v contract.Request[contract.ExchangeAsk]) sdk.Outcome[answer] {
+			r := v.Request
 			ids, ok := exchangeIDs(r.TransactionID)
 			if !ok {
 				return refuse(fspiop.CodeValidation)
@@ -26,45 +27,43 @@ func exchangeAsk(all Participants, engine JobEngine) sdk.Handler {
 			if r.Provider == "" {
 				return findProvider(ctx, t, r, engine, result)
 			}
-			until, err := pointInTime(r.Until)
+			until, err := mojaloop.PointInTime(r.Until)
 			if err != nil {
 				return sdk.Fatal[answer](err)
 			}
-			if err := t.leadsHere(ctx, engine, ids.request); err != nil {
+			if err := t.BindRequest(ctx, engine, ids.request, t.job.ProcessInstanceKey); err != nil {
 				return sdk.NotSent[answer](err)
 			}
-			created, err := instanceCreated(ctx, t.Participant, engine, ids.request)
+			created, err := t.RequestCreated(ctx, engine, ids.request)
 			if err != nil {
 				return sdk.NotSent[answer](err)
 			}
-			return t.deliver(ctx, message{
-				method: http.MethodPost, resource: fspiop.FXQuotes, version: fspiop.V2_0, destination: r.Provider, created: created,
-				body: fspiop.FXQuotesPost{ConversionRequestID: ids.request, ConversionTerms: fspiop.FXTerms{
-					ConversionID: ids.conversion, DeterminingTransferID: r.TransactionID, InitiatingFSP: t.FSPID, CounterPartyFSP: r.Provider,
-					AmountType: "RECEIVE", SourceAmount: fspiop.FXMoney{Currency: r.PayerCurrency}, TargetAmount: fxMoney(r.Amount),
-					Expiration: fspiop.FormatDateTime(until),
-				}},
-			}, result)
+			body := fspiop.FXQuotesPost{ConversionRequestID: ids.request, ConversionTerms: fspiop.FXTerms{
+				ConversionID: ids.conversion, DeterminingTransferID: r.TransactionID, InitiatingFSP: t.FSPID, CounterPartyFSP: r.Provider,
+				AmountType: "RECEIVE", SourceAmount: fspiop.FXMoney{Currency: r.PayerCurrency}, TargetAmount: fxMoney(r.Amount),
+				Expiration: fspiop.FormatDateTime(until),
+			}}
+			return t.complete(t.Post(ctx, fspiop.FXQuotes, fspiop.V2_0, r.Provider, body, mojaloop.ISOFields{Created: created}), result)
 		})
 }
 
 // findProvider queries the scheme for a provider, unless one is configured. The flow waits for the scheme's callback in both cases, so a
 // configured provider is published as that message.
-func findProvider(ctx context.Context, t task, r contract.ExchangeAsk, engine JobEngine, result contract.SchemeResult,
+func findProvider(ctx context.Context, t task, r contract.ExchangeAsk, engine mojaloop.JobEngine, result contract.SchemeResult,
 ) sdk.Outcome[answer] {
 	source, target := r.PayerCurrency, r.Amount.Currency
 	path := "FXP/" + url.PathEscape(source) + "/" + url.PathEscape(target)
-	provider := fxProviderFor(t.FXProviders, source, target)
+	provider := t.FXProviderFor(source, target)
 	if provider == "" {
-		what, err := t.send(ctx, message{method: http.MethodGet, resource: fspiop.Services, version: fspiop.V2_0, path: "/" + path})
-		if what == refused {
+		sent := t.Get(ctx, fspiop.Services, fspiop.V2_0, "", "/"+path)
+		if sent.Refused() {
 			result.Result = contract.Result{
 				Outcome: contract.Rejected, Code: contract.CodeCurrencyMismatch, Source: contract.SourceScheme,
 				Reason: "the switch does not list currency providers, and mojaloop.fxProviders has none for " + source + " and " + target,
 			}
 			return sdk.Done(answer{Result: result})
 		}
-		return t.said(what, err, result)
+		return t.complete(sent, result)
 	}
 	err := engine.Publish(ctx, sdk.Message{
 		Name: contract.MessageServices, CorrelationKey: contract.SchemeKey(t.Tenant, path), TimeToLive: providerTTL,
@@ -73,7 +72,8 @@ func findProvider(ctx context.Context, t task, r contract.ExchangeAsk, engine Jo
 	if err != nil {
 		return sdk.NotSent[answer](err)
 	}
-	return t.said(accepted, nil, result)
+	result.Outcome = contract.Done
+	return sdk.Done(answer{Result: result})
 }
 
 // providerTTL is how long a configured provider's message is kept for the flow, which subscribes when the job ends.

@@ -1,13 +1,12 @@
-package mojaloop
+package phee
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"time"
 
+	"github.com/payhub/payhub/adapters/mojaloop"
 	"github.com/payhub/payhub/adapters/mojaloop/fspiop"
-	"github.com/payhub/payhub/adapters/mojaloop/ilp"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/platform/retry"
@@ -27,18 +26,15 @@ var errUnconfirmed = errors.New("the switch has not yet reported whether it has 
 //
 // After an abort the job sets the flow's credit to unknown, on which copies of the retired flow call mojaloop-late-credit and so reverse
 // it. If a flow ends anyway, the abort becomes a late message: the payment is IN_DOUBT and in the exception queue.
-func fulfilAndConfirm(ctx context.Context, t task, in fulfilling, engine Lookup, fulfilment message, at time.Time) sdk.Outcome[answer] {
-	reply := in.Request
-	sealed, err := ilp.Fulfil(t.Secret, reply.ILPPacket)
-	if err != nil {
-		return sdk.Fatal[answer](err)
-	}
+func fulfilAndConfirm(
+	ctx context.Context, t task, reply contract.TransferReply, engine mojaloop.Lookup, condition string, at time.Time,
+) sdk.Outcome[answer] {
 	verdict := func() (string, error) {
-		return unclaimedState(ctx, engine, t.Tenant, reply.TransferID, sealed.Condition)
+		return unclaimedState(ctx, engine, t.Tenant, reply.TransferID, condition)
 	}
 	state, err := verdict()
 	if err == nil && state == "" {
-		if what, err := t.send(ctx, fulfilment); what != accepted {
+		if err := t.Fulfil(ctx, reply, at).Err; err != nil {
 			t.Log.Warn("the switch did not accept a fulfilment", "transferId", reply.TransferID, "error", err)
 		}
 		if t.Now().Sub(at) > confirmationWait {
@@ -69,7 +65,7 @@ func awaitState(ctx context.Context, read func() (string, error)) (state string,
 }
 
 // unclaimedState returns the final state of a transfer that the inbox has and no flow waited for, or "". A commit outranks an abort.
-func unclaimedState(ctx context.Context, engine Lookup, tenant, transferID, condition string) (string, error) {
+func unclaimedState(ctx context.Context, engine mojaloop.Lookup, tenant, transferID, condition string) (string, error) {
 	for _, final := range []struct{ state, key string }{
 		{fspiop.StateCommitted, contract.CommittedKey(transferID, condition)},
 		{fspiop.StateAborted, contract.AbortedKey(transferID)},
@@ -83,26 +79,4 @@ func unclaimedState(ctx context.Context, engine Lookup, tenant, transferID, cond
 		}
 	}
 	return "", nil
-}
-
-// confirmsCredit reports whether a callback only confirms an incoming transfer that we credited, and nothing waits for it: it is a
-// repeat. Anything that disagrees, or that cannot be checked now, goes to the inbox.
-func (s *Server) confirmsCredit(r *request, id string, answer contract.SchemeAnswer) bool {
-	if answer.State != fspiop.StateCommitted || answer.Condition == "" || !FromHub(s.HubIDs, r.Source) {
-		return false
-	}
-	view, err := s.engine.Lookup(r.Context(), sdk.OnceKey{Tenant: s.Tenant, API: contract.APISchemeTransfers, Key: id})
-	var t struct {
-		Body   fspiop.TransfersPost `json:"body"`
-		Credit contract.Result      `json:"credit"`
-		State  string               `json:"transferState"`
-	}
-	if err != nil || json.Unmarshal(view.Variables, &t) != nil {
-		return false
-	}
-	if t.State != fspiop.StateCommitted || t.Credit.Outcome != contract.Done || t.Body.Condition != answer.Condition {
-		return false
-	}
-	_, err = s.engine.Lookup(r.Context(), sdk.OnceKey{Tenant: s.Tenant, API: contract.APISchemeQueries, Key: id})
-	return errors.Is(err, sdk.ErrNotFound) // otherwise the exception queue may be waiting for it
 }

@@ -1,4 +1,4 @@
-package mojaloop
+package phee
 
 import (
 	"cmp"
@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/payhub/payhub/adapters/mojaloop"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 )
@@ -22,8 +23,8 @@ const (
 // Outcomes finds out what became of a payment's transfer, for callers that are about to release its hold. The scheme responds by
 // a callback, which the inbox keeps under contract.APIUnclaimed. It is safe for concurrent use.
 type Outcomes struct {
-	participants Participants
-	engine       Lookup
+	participants mojaloop.Participants
+	engine       mojaloop.Lookup
 	apis         []string
 	// queried has the time of the first query after a transfer's expiry, by contract.SchemeKey, because the wait for a response may
 	// outlast one call. Losing it only starts the wait again.
@@ -32,7 +33,7 @@ type Outcomes struct {
 
 // NewOutcomes returns Outcomes for the payments that are started under apis. The participant of a tenant is nil if this node
 // cannot reach its scheme.
-func NewOutcomes(participants Participants, engine Lookup, apis ...string) *Outcomes {
+func NewOutcomes(participants mojaloop.Participants, engine mojaloop.Lookup, apis ...string) *Outcomes {
 	return &Outcomes{participants: participants, engine: engine, apis: apis}
 }
 
@@ -62,7 +63,7 @@ func (o *Outcomes) query(ctx context.Context, tenant, id string) (contract.Resul
 	if p == nil {
 		return contract.Result{}, errors.New("this node cannot query the scheme: check the tenant's mojaloop settings")
 	}
-	expiry, err := pointInTime(t.Expiration)
+	expiry, err := mojaloop.PointInTime(t.Expiration)
 	if err != nil {
 		return contract.Result{}, err
 	}
@@ -70,12 +71,12 @@ func (o *Outcomes) query(ctx context.Context, tenant, id string) (contract.Resul
 	if err := p.SayTransferQuery(ctx, id, t.Payee.FSP); err != nil {
 		return contract.Result{}, fmt.Errorf("query the scheme: %w", err)
 	}
-	expired := since.After(expiry.Add(seconds(cmp.Or(t.Grace, defaultGrace))))
+	expired := since.After(expiry.Add(seconds(cmp.Or(t.Grace, mojaloop.DefaultGrace))))
 	if expired {
 		first, _ := o.queried.LoadOrStore(contract.SchemeKey(tenant, id), since)
 		since, _ = first.(time.Time)
 	}
-	for until := since.Add(seconds(cmp.Or(t.Timeout, defaultTransferTimeout))); ; {
+	for until := since.Add(seconds(cmp.Or(t.Timeout, mojaloop.DefaultTransferTimeout))); ; {
 		select {
 		case <-ctx.Done():
 			return contract.Result{}, ctx.Err()
