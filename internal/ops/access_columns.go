@@ -5,7 +5,9 @@ import (
 	"github.com/payhub/payhub/internal/payment"
 )
 
-// Rules of access read columns, and never search a payment's facts. PostgreSQL has those packed, and they include a caller's metadata.
+// accessColumns are what the rules of access read. Those never search a payment's facts, which PostgreSQL has packed, and which include
+// a caller's metadata.
+type accessColumns struct{ createdBy, failureSource string }
 
 // The values of the column failure_source. It is empty for any other failure, and without one.
 const (
@@ -13,27 +15,41 @@ const (
 	failedAtPayee = "payee"
 )
 
-// hasFailureSource selects the rows whose failure_source is valid. failure_state is the state for which it was written, because a node
-// of an earlier release changes a row without these columns. A row without legs has neither.
-const hasFailureSource = "failure_state = state"
-
-// The conditions on what has failed a payment.
+// The column failure_state is the state for which failure_source was written. During a rolling upgrade, a node of data format 9 writes
+// some rows without these columns. Until the next node starts and migrates such a row, its failure is hidden from the payee, and it is a
+// candidate for every creator.
 const (
-	isFailedByHook  = "CASE WHEN " + hasFailureSource + " THEN failure_source = '" + failedByHook + "' ELSE " + factsFailedByHook + " END"
-	isFailedAtPayee = "CASE WHEN " + hasFailureSource + " THEN failure_source = '" + failedAtPayee + "' ELSE " + factsFailedAtPayee + " END"
+	isFailedByHook  = "(failure_source = '" + failedByHook + "' OR failure_state <> state)"
+	isFailedAtPayee = "failure_source = '" + failedAtPayee + "' AND failure_state = state"
+	// mayBeOfCreator only narrows the rows, so the caller compares the creator again.
+	mayBeOfCreator = "(created_by = ? OR created_by = '' AND " + lacksAccessColumns + ")"
 )
 
-// failureSource returns the column failure_source of a payment with a status.
-func failureSource(p *payment.Payment, status contract.Status) string {
+// accessColumns returns the columns of a row with some stored facts.
+func (f *facts) accessColumns(stored string) accessColumns {
+	if f.Payment == nil {
+		return accessOfVariables(stored)
+	}
+	return accessOf(f.Payment, f.Payment.Status())
+}
+
+// accessOf returns the columns of a payment with a status.
+func accessOf(p *payment.Payment, status contract.Status) accessColumns {
+	c := accessColumns{createdBy: p.Terms.CreatedBy}
 	switch {
 	case rejectedByHook(p):
-		return failedByHook
+		c.failureSource = failedByHook
 	case status.State != contract.Aborted && status.State != contract.InDoubt:
-		return ""
 	case status.Step == contract.VarPayeeLookup, status.Step == contract.VarCredit:
-		return failedAtPayee
+		c.failureSource = failedAtPayee
 	}
-	return ""
+	return c
 }
 
 func rejectedByHook(p *payment.Payment) bool { return p.Failure != nil && p.Failure.ByHook }
+
+// ofCreator narrows the rows to those that may be a creator's.
+func (c *paymentCondition) ofCreator(creator string) {
+	c.where(mayBeOfCreator, creator)
+	c.lookups = append(c.lookups, prefixLookup(maxSelective, []string{creator, ""}, "created_by"))
+}

@@ -81,18 +81,18 @@ func (t *transaction) paymentWithLegs(key int64, before *storedPayment, change *
 		endedAt = p.History.CompletedAt()
 	}
 	keepOriginalStart(t, key, before, p.History.Original, counted)
-	state, stored := string(status.State), string(text)
+	state, stored, access := string(status.State), string(text), accessOf(p, status)
 	if t.store.server {
 		stored, t.packers[key] = packFacts(p, text), packerOf(p)
 	}
 	t.execRow(putPayment, 1, key, kindTransfer, f.TransactionID, f.Labels.ClientRef, f.Labels.CorrelationID, f.Tenant, f.PayeeTenant,
 		partyText(f.Payer), partyText(f.Payee), f.payerFSP(), f.payeeFSP(), f.Amount.Value, sortedAmount(f.Amount.Value), f.Amount.Currency,
 		f.Labels.BatchID, state, status.Reason, string(status.Code), before.failures+change.Failures,
-		before.startedAt, change.ChangedAt, endedAt, stored, p.Terms.CreatedBy, failureSource(p, status), state, change.ChangedAt)
+		before.startedAt, change.ChangedAt, endedAt, stored, access.createdBy, access.failureSource, state, change.ChangedAt)
 	noteSchedule(t, key, f.Payment)
 	t.replaceNames(key, named, f.nameRows(before.startedAt))
 	if columns := moneyColumnsOf(p); columns != (moneyColumns{}) || columns != moneyBefore {
-		columns.write(t, key, change.ChangedAt)
+		t.exec("UPDATE payments SET "+setMoneyColumns, columns.values(key)...)
 	}
 	sums.add(&f, state, 1)
 	after := storedPayment{kind: kindTransfer, state: state, code: string(status.Code), facts: stored}

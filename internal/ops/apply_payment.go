@@ -16,8 +16,6 @@ type storedPayment struct {
 	facts              string
 	failures           int64
 	startedAt, endedAt int64
-	// lacksNames is true if an earlier release has written the row, whose names may then lack customers or their times.
-	lacksNames bool
 }
 
 // payments brings the rows of payments to what is known now, and gives those that have ended and may change all the same. Variables of an
@@ -45,11 +43,11 @@ func (t *transaction) payments(c *Changes) (ended []int64) {
 // storedPayments reads the rows of the instances that have one.
 func (t *transaction) storedPayments(keys []int64) map[int64]*storedPayment {
 	stored := map[int64]*storedPayment{}
-	const columns = "instance_key, kind, state, code, facts, failures, started_at, ended_at, named_at <> changed_at"
+	const columns = "instance_key, kind, state, code, facts, failures, started_at, ended_at"
 	t.keyed("SELECT "+columns+" FROM payments WHERE instance_key", keys, func(r row) error {
 		var key int64
 		var p storedPayment
-		err := r.Scan(&key, &p.kind, &p.state, &p.code, &p.facts, &p.failures, &p.startedAt, &p.endedAt, &p.lacksNames)
+		err := r.Scan(&key, &p.kind, &p.state, &p.code, &p.facts, &p.failures, &p.startedAt, &p.endedAt)
 		stored[key] = &p
 		return err
 	})
@@ -152,9 +150,11 @@ func (t *transaction) payment(key int64, before *storedPayment, change *PaymentC
 		endedAt = min(endedAt, cmp.Or(original.CompletedAt, endedAt))
 	}
 	state, reason, code := statusOf(kind, text, endedAt > 0)
+	access := accessOfVariables(string(text))
 	t.exec(putPayment, key, kind, f.TransactionID, f.Labels.ClientRef, f.Labels.CorrelationID, f.Tenant, f.PayeeTenant, partyText(f.Payer), partyText(f.Payee),
 		f.payerFSP(), f.payeeFSP(), f.Amount.Value, sortedAmount(f.Amount.Value), f.Amount.Currency, f.Labels.BatchID, state, reason, code,
-		before.failures+change.Failures, before.startedAt, change.ChangedAt, endedAt, string(text), "", "", "", change.ChangedAt)
+		before.failures+change.Failures, before.startedAt, change.ChangedAt, endedAt, string(text),
+		access.createdBy, access.failureSource, state, change.ChangedAt)
 	t.addNames(key, named, f.nameRows(before.startedAt))
 	if before.kind == kindTransfer {
 		counted.tenantVolume(&old, before, -1)

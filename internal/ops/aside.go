@@ -10,13 +10,18 @@ import (
 // updateAside is [Store.update] for background work. On a server it borrows a connection, so that the exporter does not wait for it.
 // write must therefore lock the rows that it relies on.
 func (s *Store) updateAside(ctx context.Context, write func(*transaction)) error {
-	if !s.server {
-		return s.update(ctx, write)
-	}
 	ctx, cancel := context.WithTimeout(ctx, writeTime)
 	defer cancel()
 	if err := s.ready(ctx); err != nil {
 		return fmt.Errorf("%w: %w", ErrUnavailable, err)
+	}
+	return s.writeAside(ctx, write)
+}
+
+// writeAside is [Store.updateAside] for the migration itself.
+func (s *Store) writeAside(ctx context.Context, write func(*transaction)) error {
+	if !s.server {
+		return s.update(ctx, write)
 	}
 	conn, err := s.write.Conn(ctx)
 	if err != nil {

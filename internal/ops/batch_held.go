@@ -37,7 +37,7 @@ func (b Batches) Unstarted(ctx context.Context, tenant string, p Page) (List[Bat
 	return list(ctx, b.store, batchList, c, p)
 }
 
-// SubmittedFilter selects the batches of a tenant. CreatedBy only narrows them, so the caller compares it again.
+// SubmittedFilter selects the batches of a tenant.
 type SubmittedFilter struct {
 	Tenant, CreatedBy string
 	Started           Period
@@ -49,9 +49,7 @@ func (b Batches) Submitted(ctx context.Context, f SubmittedFilter, p Page) (List
 	c.where("(id <> '' OR " + isUnstarted + ")")
 	c.equal("tenant", f.Tenant)
 	c.within("started_at", f.Started)
-	if f.CreatedBy != "" {
-		c.where("(created_by = ? OR "+creatorInBatchRecord+")", f.CreatedBy, creatorPattern(f.CreatedBy))
-	}
+	c.equal("created_by", f.CreatedBy)
 	return list(ctx, b.store, batchList, c, p)
 }
 

@@ -3,9 +3,7 @@ package ops
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"slices"
-	"strings"
 
 	"github.com/payhub/payhub/flows/contract"
 )
@@ -79,8 +77,7 @@ func (f CallerFilter) parts() []listPart {
 	if len(f.Customers) == 0 {
 		return []listPart{f.allOfKind(kindTransfer), f.allOfKind(kindRequest)}
 	}
-	// In this order, a row that gets its names meanwhile is in the second part.
-	return []listPart{f.unnamedOfCustomers, f.namedOfCustomers, f.allOfKind(kindRequest)}
+	return []listPart{f.ofCustomers, f.allOfKind(kindRequest)}
 }
 
 // allOfKind walks the tenant's two sides, and sorts the payments of which it has only a further leg. If those are many, it reads in
@@ -124,28 +121,14 @@ func (f CallerFilter) ofKind(kind string) *paymentCondition {
 	filter.withLegAt(f.Tenant)
 	filter.within("started_at", f.Started)
 	if f.CreatedBy != "" && kind == kindTransfer {
-		filter.where("(created_by = ? OR "+creatorInFacts+")", f.CreatedBy, creatorPattern(f.CreatedBy))
+		filter.where(mayBeOfCreator, f.CreatedBy)
 	}
 	return &filter
 }
 
-// unnamedOfCustomers searches the text of the rows that an earlier release has written, until they have their customers' names.
-func (f CallerFilter) unnamedOfCustomers(ctx context.Context, s *Store) (condition, error) {
-	filter := f.ofKind(kindTransfer)
-	var args []any
-	for _, id := range f.Customers {
-		quoted, _ := json.Marshal(id) // a string always has a JSON form
-		args = append(args, "%"+likeText(string(quoted[1:]))+"%")
-	}
-	filter.where(lacksCustomerNames)
-	filter.where("(1 = 0"+strings.Repeat(" OR facts LIKE ? ESCAPE '!'", len(f.Customers))+")", args...)
-	filter.lookups = slices.Insert(filter.lookups, 0, lookup{query: unnamedPayments})
-	return filter.plan(ctx, s, "")
-}
-
-// namedOfCustomers walks the payments of a few customers. With many customers or a further filter, it reads all their payments, unless
+// ofCustomers walks the payments of a few customers. With many customers or a further filter, it reads all their payments, unless
 // those are both many and frequent enough to fill a page in list order.
-func (f CallerFilter) namedOfCustomers(ctx context.Context, s *Store) (condition, error) {
+func (f CallerFilter) ofCustomers(ctx context.Context, s *Store) (condition, error) {
 	filter := f.ofKind(kindTransfer)
 	names, err := s.namesInUse(ctx, namesOfCustomers(f.Customers))
 	if err != nil {

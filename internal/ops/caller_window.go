@@ -27,7 +27,6 @@ func (f CallerFilter) pageOfChosenID(ctx context.Context, s *Store, p Page) (Lis
 		names = namesOfCustomers(f.Customers)
 	}
 	ofID := walkOfCustomers(names, f.Started)
-	ofID.ranges = append(ofID.ranges, unnamedRange(f.Started))
 	// The window grows by pages, because for a larger limit PostgreSQL would sort all payments of the id.
 	const mostSteps = 10
 	candidates := window{Next: p.After}
@@ -83,7 +82,7 @@ func (f CallerFilter) among(kind, keys string) listPart {
 		filter := f.ofKind(kind)
 		if len(f.Customers) > 0 && kind == kindTransfer {
 			isOwn, args := hasOneOf(namesOfCustomers(f.Customers))
-			filter.where("("+lacksCustomerNames+" OR "+isOwn+")", args...)
+			filter.where(isOwn, args...)
 		}
 		filter.leadByKeys(s.amongKeys(), keys)
 		return filter.condition, nil

@@ -3,6 +3,7 @@ package ops
 import (
 	"io/fs"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -63,5 +64,23 @@ func TestAnEarlierStoreIsMigrated(t *testing.T) {
 	var sorted string
 	if err := s.one(t.Context(), "SELECT amount_sorted FROM payments", nil, func(r row) error { return r.Scan(&sorted) }); err != nil || sorted != sortedAmount("10.50") {
 		t.Errorf("%s is sorted as %s, not %s (%v)", got.Amount, sorted, sortedAmount("10.50"), err)
+	}
+}
+
+// Every start runs these queries, so they must not read the table.
+func TestSQLiteFindsOutdatedPaymentsByIndex(t *testing.T) {
+	s := openAt(t, newFile(t))
+	for index, outdated := range map[string]string{
+		"payments_access_outdated": lacksAccessColumns, "payments_unnamed": lacksCustomerNames, "payments_money_backfill": lacksMoneyColumns,
+	} {
+		var plan string
+		scan := func(r row) error { return r.Scan(new(int), new(int), new(int), &plan) }
+		mustSucceed(t, s.one(t.Context(), "EXPLAIN QUERY PLAN "+rowMigration{table: "payments", outdated: outdated}.query(), nil, scan))
+		if !strings.Contains(plan, index) {
+			t.Errorf("the plan is %s, want one with %s", plan, index)
+		}
+		if !strings.Contains(strings.Join(strings.Fields(serverIndexes), " "), strings.Join(strings.Fields(outdated), " ")+";") {
+			t.Errorf("%s has another condition on PostgreSQL", index)
+		}
 	}
 }

@@ -49,9 +49,6 @@ func (s *Store) CorrectedAmong(ctx context.Context, ids []string) (map[string]bo
 
 // Debts lists the receivables that the hub still collects, oldest first.
 func (s *Store) Debts(ctx context.Context) (all []Debt, _ error) {
-	if err := s.backfillMoney(ctx); err != nil {
-		return nil, err
-	}
 	// Every node polls this. For <> '', PostgreSQL would read all payments until it has statistics of the column.
 	const query = "SELECT debts FROM payments WHERE debts LIKE '[%' ORDER BY started_at"
 	err := s.each(forAllTenants(ctx), query, nil, func(r row) error {

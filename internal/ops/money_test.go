@@ -32,7 +32,8 @@ func checkMoneyOfEarlierRelease(t *testing.T, s *Store) {
 	at := now.UnixMilli()
 	const update = "UPDATE payments SET facts = ?, started_at = ?, changed_at = ?, ended_at = ? WHERE instance_key = 1"
 	// A return has changed it long after its end.
-	if err := errors.Join(err, errorOf(s.write.ExecContext(t.Context(), s.sql(update), string(known), at, at+9_000_000, at))); err != nil {
+	write := func(tx *transaction) { tx.exec(update, string(known), at, at+9_000_000, at) }
+	if err := errors.Join(err, s.update(t.Context(), write)); err != nil {
 		t.Fatal(err)
 	}
 	countVolume := func(endedAt int64) {

@@ -123,3 +123,26 @@ func ownStatus(known []byte, ended bool) contract.Status {
 func (c *PaymentChange) opensWithoutLegs() bool {
 	return len(c.Journal) > 0 && observer.Opens(c.Journal[0])
 }
+
+// accessOfVariables returns the columns of a request, or of a payment without legs. Their facts have no metadata of a caller.
+func accessOfVariables(known string) (c accessColumns) {
+	type folded struct {
+		Terms struct {
+			CreatedBy string `json:"createdBy"`
+		} `json:"terms"`
+	}
+	var f struct {
+		Payment     folded `json:"$journal"`
+		Request     folded `json:"$openRequest"`
+		RequestedBy string `json:"$requestedBy"`
+	}
+	readLenient([]byte(known), &f)
+	c.createdBy = firstOf(f.RequestedBy, f.Request.Terms.CreatedBy, f.Payment.Terms.CreatedBy)
+	switch {
+	case strings.Contains(known, `"source":"`+contract.SourceHook+`"`):
+		c.failureSource = failedByHook
+	case strings.Contains(known, `"step":"`+contract.VarPayeeLookup+`"`), strings.Contains(known, `"step":"`+contract.VarCredit+`"`):
+		c.failureSource = failedAtPayee
+	}
+	return c
+}

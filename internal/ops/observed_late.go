@@ -161,6 +161,9 @@ func (t *transaction) after(key int64) {
 	}
 	t.exec("UPDATE payments SET state = ?, reason = ?, code = ?, changed_at = ?, late = ?, facts = ? WHERE instance_key = ?",
 		string(now.State), now.Reason, string(now.Code), max(changedAt, newest), string(text), facts, key)
+	access := accessOfVariables(facts)
+	t.exec("UPDATE payments SET created_by = ?, failure_source = ?, failure_state = state, named_at = changed_at WHERE instance_key = ?",
+		access.createdBy, access.failureSource, key)
 	if state == string(now.State) {
 		return
 	}

@@ -27,9 +27,6 @@ type OpenAmount struct {
 // OpenAmountsAt lists a tenant's suspense and receivables, oldest first. Like a day's journal, it counts only the payments that have
 // started before a time, in ms since the epoch. So it also has the amounts that were settled later, until retention deletes them.
 func (s *Store) OpenAmountsAt(ctx context.Context, tenant string, before int64) (open []OpenAmount, err error) {
-	if err := s.backfillMoney(ctx); err != nil {
-		return nil, err
-	}
 	ctx, started := WithTenants(ctx, []string{tenant}), Period{To: before}
 	for _, kind := range []OpenKind{OpenInSuspense, OpenReceivable} {
 		var c condition

@@ -60,10 +60,11 @@ func moneyColumnsOf(p *payment.Payment) (c moneyColumns) {
 	return c
 }
 
-// write does nothing if the row has changed since the payment was read.
-func (c moneyColumns) write(t *transaction, key, changedAt int64) {
-	t.exec(`UPDATE payments SET suspended = ?, owed = ?, cleared = ?, cleared_of = ?, debts = ?, money_at = changed_at
-		WHERE instance_key = ? AND changed_at = ?`, c.suspended, c.owed, c.cleared, c.clearedOf, c.debts, key, changedAt)
+// setMoneyColumns ends an UPDATE of one payment. Its parameters are [moneyColumns.values].
+const setMoneyColumns = "suspended = ?, owed = ?, cleared = ?, cleared_of = ?, debts = ?, money_at = changed_at WHERE instance_key = ?"
+
+func (c moneyColumns) values(key int64) []any {
+	return []any{c.suspended, c.owed, c.cleared, c.clearedOf, c.debts, key}
 }
 
 // openMoney finds the open items of one kind.
@@ -88,9 +89,6 @@ func (o openMoney[T]) of(ctx context.Context, t Transfer) ([]T, error) {
 // list returns the items of the payments of a period, oldest first. A page may be short before the last one.
 func (o openMoney[T]) list(ctx context.Context, started Period, p Page) (List[T], error) {
 	open := List[T]{Items: []T{}}
-	if err := o.store.backfillMoney(ctx); err != nil {
-		return open, err
-	}
 	for p.Ascending = true; ; p.After = open.Next {
 		var c condition
 		c.where(o.candidates)
@@ -114,9 +112,6 @@ func (o openMoney[T]) list(ctx context.Context, started Period, p Page) (List[T]
 
 // rows returns a page of the list of work, with a row for each payment that has items. args are those of the candidates' condition.
 func (o openMoney[T]) rows(ctx context.Context, p WorkPage, args ...any) (open []WorkRow[[]T], _ error) {
-	if err := o.store.backfillMoney(ctx); err != nil {
-		return nil, err
-	}
 	for {
 		found, err := oldest(ctx, o.store, transferList, "started_at", p, o.candidates, args...)
 		if err != nil {

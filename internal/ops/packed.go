@@ -82,12 +82,8 @@ func unpack(packed string) (text []byte, err error) {
 
 const packedFactsPrefix = legFactsPrefix + `"`
 
-// packFacts returns the stored form of a payment's legFacts. Those of a rejection stay plain, because SQL may search them. Earlier
-// releases have written the ids of the customers after the frame.
+// packFacts returns the stored form of a payment's legFacts. Earlier releases have written the ids of the customers after the frame.
 func packFacts(p *payment.Payment, text []byte) string {
-	if p.Status().Code != "" {
-		return string(text)
-	}
 	return packedFactsPrefix + pack(packerOf(p), text) + `"}`
 }
 

@@ -84,7 +84,7 @@ func paymentsOf(t *testing.T, s *Store, pageSize int, customers ...string) (n in
 func checkCustomers(t *testing.T, s *Store) {
 	addPayments(t, s, 1, 5, 1000, "+271", "273")
 	addPayments(t, s, 11, 2, 2000, "272", "274")
-	expect := func(when string, unnamed int) {
+	expect := func(when string) {
 		t.Helper()
 		for customer, want := range map[string]int{"271": 5, "273": 5, "274": 2, "9": 7, "275": 0} {
 			if got := paymentsOf(t, s, 2, customer); got != want {
@@ -94,21 +94,20 @@ func checkCustomers(t *testing.T, s *Store) {
 		if got := paymentsOf(t, s, 2, "271", "273", "274"); got != 7 {
 			t.Errorf("%s: three customers have %d payments", when, got)
 		}
-		if got := countOf(t, s, "payments WHERE "+lacksCustomerNames); got != unnamed {
-			t.Errorf("%s: %d rows lack names, want %d", when, got, unnamed)
+		if got := countOf(t, s, "payments WHERE "+lacksCustomerNames); got != 0 {
+			t.Errorf("%s: %d rows lack names", when, got)
 		}
 	}
-	expect("as written", 0)
+	expect("as written")
 	execute(t, s, "UPDATE payments SET named_at = 0 WHERE instance_key <= 4")
 	execute(t, s, `UPDATE payments SET facts = rtrim(facts, '}') || ',"ids":["+271","273","9"]}'
 		WHERE instance_key <= 4 AND facts LIKE '`+packedFactsPrefix+`%'`)
 	execute(t, s, "DELETE FROM payment_names WHERE name LIKE '%273' AND instance_key <= 3")
 	execute(t, s, "UPDATE payment_names SET listed_at = NULL WHERE instance_key <= 4")
-	expect("from an earlier release", 4)
+	mustSucceed(t, s.migrateRows(t.Context()))
+	expect("after the migration")
 	applyTo(t, s, func(c *Changes) { c.Payments[1] = &PaymentChange{ChangedAt: 3000, Failures: 1} })
-	expect("after a change", 3)
-	mustSucceed(t, s.upkeep(t.Context(), time.Time{}))
-	expect("after the backfill", 0)
+	expect("after a change")
 }
 
 func checkTenantRates(t *testing.T, s *Store) {

@@ -31,6 +31,9 @@ func (s *Store) Rewind(ctx context.Context, tail *Store, backup int64, ends map[
 			return err
 		}
 	}
+	if err := s.migrateRows(ctx); err != nil { // An earlier release may have written the rows that have come back.
+		return err
+	}
 	return r.update(ctx, r.finish)
 }
 

@@ -32,8 +32,6 @@ type lookup struct {
 	args  []any
 	// walk has the same payments in list order, if an index does.
 	walk walk
-	// precedesWalk is true if the walk also reads an earlier release's rows, so that a few keys are faster.
-	precedesWalk bool
 	// isOfTenants is true if the walk has the sides of some tenants. Their failed payments have indexes of their own.
 	isOfTenants bool
 }
@@ -47,9 +45,7 @@ func (c *paymentCondition) named(name string) {
 // namesParty is [paymentCondition.named] for the id of a party, in a list of a period.
 func (c *paymentCondition) namesParty(id string, started Period) {
 	c.named(id)
-	l := &c.lookups[len(c.lookups)-1]
-	l.walk, l.precedesWalk = walkOfCustomers([]string{id}, started), true
-	l.walk.ranges = append(l.walk.ranges, unnamedRange(started))
+	c.lookups[len(c.lookups)-1].walk = walkOfCustomers([]string{id}, started)
 }
 
 func nameLookup(name string) lookup {
@@ -190,9 +186,7 @@ func (c *paymentCondition) plan(ctx context.Context, s *Store, sort string) (con
 	if sort == "" || sort == transferList.first {
 		c.chooseWalk(s.database)
 		if len(c.walk.ranges) > 0 && len(c.lookups) == 1 { // No other filter can be more selective.
-			if keysFirst, err := c.lookups[0].beatsWalk(ctx, s); err != nil || !keysFirst {
-				return c.condition, err
-			}
+			return c.condition, nil
 		}
 	}
 	for _, l := range c.lookups {
@@ -206,15 +200,6 @@ func (c *paymentCondition) plan(ctx context.Context, s *Store, sort string) (con
 		}
 	}
 	return c.condition, nil
-}
-
-// beatsWalk reports whether a few keys would be faster than the lookup's walk, which is so until the upkeep has named all rows.
-func (l lookup) beatsWalk(ctx context.Context, s *Store) (bool, error) {
-	if !l.precedesWalk {
-		return false, nil
-	}
-	n, err := s.countUpTo(forAllTenants(ctx), unnamedPayments, nil, 1)
-	return n > 0, err
 }
 
 // keys returns the result of a selective lookup as a JSON array. It covers all tenants, because the list decides what is shown.

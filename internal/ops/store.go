@@ -115,6 +115,11 @@ func Open(ctx context.Context, address string, chosen ...Option) (s *Store, err 
 		s.migrated.Store(true)
 	}
 	s.life, s.stop = context.WithCancel(context.WithoutCancel(ctx))
+	if !s.server {
+		if err := s.migrateRows(ctx); err != nil {
+			return nil, errors.Join(fmt.Errorf("operations store %s: %w", address, err), s.Close())
+		}
+	}
 	if s.options.retention > 0 {
 		jobs := cmp.Or(s.options.jobs, periodic.NewRunner(time.Now, s.options.log))
 		s.running.Go(func() { jobs.Run(s.life, periodic.StoreRetention, s.retention()) })
@@ -151,7 +156,7 @@ func (s *Store) Close() error {
 // migrationTimeout allows for a new index on years of payments.
 const migrationTimeout = 6 * time.Hour
 
-// ready makes sure that the schema is this version's. A migration outlasts the call that began it, or a large store would never finish.
+// ready makes sure that the schema and the rows are this version's. A migration outlasts the call that began it, or a large store would never finish.
 func (s *Store) ready(ctx context.Context) error {
 	if s.migrated.Load() {
 		return nil
@@ -162,6 +167,9 @@ func (s *Store) ready(ctx context.Context) error {
 		s.began.migration.Store(time.Now().UnixMilli())
 		defer s.began.migration.Store(0)
 		if err := s.migrate(ctx); err != nil {
+			return nil, err
+		}
+		if err := s.migrateRows(ctx); err != nil {
 			return nil, err
 		}
 		s.migrated.Store(true)

@@ -43,7 +43,7 @@ func TestOpenSuspenseOutlivesTheRetention(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if err := s.backfillMoney(t.Context()); err != nil {
+	if err := s.migrateRows(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	if n, err := s.countUpTo(t.Context(), "SELECT 1 FROM payments WHERE "+maySuspend, nil, 9); n != 1 || err != nil {

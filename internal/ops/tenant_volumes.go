@@ -16,7 +16,7 @@ func viewersOf(f *facts, p *storedPayment) viewers {
 	if f.Payment != nil {
 		byHook = rejectedByHook(f.Payment)
 	} else {
-		byHook = factsRejectedByHook(p.facts)
+		byHook = accessOfVariables(p.facts).failureSource == failedByHook
 	}
 	public := slices.Contains([]contract.Code{"", contract.CodePayeeRejected, contract.CodeHookFailed}, contract.Code(p.code))
 	if f.Tenant != "" && byHook && !public {

@@ -19,7 +19,7 @@ func (s *Store) upkeep(ctx context.Context, now time.Time) error {
 	}
 	var err error
 	// The owners of evaluations and tasks are those of their instances, which therefore come first.
-	for _, step := range []upkeepStep{backfillNames, ownedInstances.backfill(), ownedEvaluations.backfill(), ownedTasks.backfill()} {
+	for _, step := range []upkeepStep{ownedInstances.backfill(), ownedEvaluations.backfill(), ownedTasks.backfill()} {
 		err = errors.Join(err, step.repeat(ctx, s))
 	}
 	return err

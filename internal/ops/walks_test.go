@@ -109,6 +109,7 @@ func checkPartyWalk(t *testing.T, s *Store) {
 	addPayments(t, s, 5001, 9, 3000, "275", "273")
 	execute(t, s, "UPDATE payments SET named_at = 0 WHERE instance_key IN (5002, 5007)")
 	execute(t, s, "UPDATE payment_names SET listed_at = NULL WHERE instance_key IN (5002, 5007)")
+	mustSucceed(t, s.migrateRows(t.Context()))
 	mustSucceed(t, s.update(t.Context(), func(t *transaction) {
 		row := t.storedPayments([]int64{5003})[5003]
 		f := readFacts([]byte(row.facts))

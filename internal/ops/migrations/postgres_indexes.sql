@@ -2,10 +2,15 @@
 
 -- Open money comes first, because payments read it.
 CREATE INDEX payments_debts ON payments (started_at) WHERE debts LIKE '[%';
-CREATE INDEX payments_money_backfill ON payments (started_at) WHERE money_at <> changed_at
-    AND (reason LIKE '%is in the suspense account%' OR reason LIKE '%is owed as a receivable%');
 CREATE INDEX payments_suspended ON payments (started_at) WHERE suspended > 0;
 CREATE INDEX payments_owed ON payments (started_at) WHERE owed > 0;
+
+-- The rows that migrate_rows.go completes.
+CREATE INDEX payments_access_outdated ON payments (started_at) WHERE CASE WHEN failure_state = state THEN 0
+    WHEN state <> 'COMMITTED' OR facts LIKE '{"$payment":%' OR facts LIKE '%"createdBy":%' THEN 1 ELSE 0 END = 1;
+CREATE INDEX payments_unnamed ON payments (started_at) WHERE CASE WHEN named_at = changed_at THEN 0 ELSE 1 END = 1;
+CREATE INDEX payments_money_backfill ON payments (started_at) WHERE money_at <> changed_at
+    AND (reason LIKE '%is in the suspense account%' OR reason LIKE '%is owed as a receivable%');
 
 -- The ranges of walks; see walks.go. They replace the indexes of the prefixes alone, and also serve an earlier release's lookups.
 CREATE INDEX payments_tenant_started ON payments (substr(tenant, 1, 64), kind, started_at, instance_key);
@@ -15,7 +20,6 @@ CREATE INDEX payments_creator_started ON payments (substr(created_by, 1, 64), ki
 DROP INDEX payments_tenant;
 DROP INDEX payments_payee_tenant;
 DROP INDEX payments_currency;
-CREATE INDEX payments_unnamed ON payments (started_at) WHERE CASE WHEN named_at = changed_at THEN 0 ELSE 1 END = 1;
 CREATE INDEX payment_names_listed ON payment_names (substr(name, 1, 64), listed_at, instance_key) WHERE listed_at IS NOT NULL;
 CREATE INDEX instances_owner ON instances (substr(owner, 1, 64), started_at, key);
 CREATE INDEX decision_instances_owner ON decision_instances (substr(owner, 1, 64), evaluated_at, key);

@@ -58,9 +58,9 @@ func rulesOfAccess(t *testing.T, driver string, newAddress func() string) {
 	}{
 		{"a payment that waits", "", nil, true, false, both},
 		{"a rejection at the payer", "", atPayer, true, false, both},
-		{"a rejection at the payee", "", atPayee, true, true, nil},
+		{"a rejection at the payee", "", atPayee, true, true, both},
 		{"a rejection by a hook", "", byHook, false, false, both},
-		{"metadata that resembles facts", `"source":"hook","step":"credit","createdBy":"key:other"`, atPayer, true, false, nil},
+		{"metadata that resembles facts", `"source":"hook","step":"credit","createdBy":"key:other"`, atPayer, true, false, both},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			s, address := orderedTransfer(c.metadata), newAddress()
@@ -69,7 +69,7 @@ func rulesOfAccess(t *testing.T, driver string, newAddress func() string) {
 				s.entry(record.JournalEnd, record.InstanceCompleted, 0, `{}`)
 			}
 			store := open(t, address)
-			defer store.Close()
+			defer func() { store.Close() }()
 			send(t, store, s.records, func(int) bool { return true })
 			blue := ops.WithTenants(t.Context(), []string{"blue"})
 			has := func(list ops.List[ops.Transfer], err error) bool {
@@ -83,10 +83,10 @@ func rulesOfAccess(t *testing.T, driver string, newAddress func() string) {
 			if failed := has(store.Transfers(t.Context(), byError, ops.Page{})); failed != (c.fail != nil) {
 				t.Fatalf("the payment has another outcome: %s", content(t, store))
 			}
-			if isOrderOf("key:other") {
-				t.Error("it is listed for another creator")
-			}
 			expect := func(when string) {
+				if isOrderOf("key:other") {
+					t.Errorf("%s: it is listed for another creator", when)
+				}
 				listed, found := has(store.Transfers(blue, ops.TransferFilter{}, ops.Page{})), has(store.Transfers(blue, byError, ops.Page{}))
 				if listed != c.listed || found != c.found || !isOrderOf(creator) {
 					t.Errorf("%s: the payee lists it: %v, and finds it: %v; its creator has it: %v", when, listed, found, isOrderOf(creator))
@@ -95,6 +95,14 @@ func rulesOfAccess(t *testing.T, driver string, newAddress func() string) {
 			expect("as written")
 			for _, statement := range c.rewrites {
 				rewrite(t, driver, address, statement)
+				if !c.listed && has(store.Transfers(blue, ops.TransferFilter{}, ops.Page{})) || has(store.Transfers(blue, byError, ops.Page{})) {
+					t.Errorf("%s: the payee sees the failure before the migration", statement)
+				}
+				if !isOrderOf(creator) {
+					t.Errorf("%s: its creator lacks it before the migration", statement)
+				}
+				check(t, store.Close())
+				store = open(t, address)
 				expect(statement)
 			}
 		})
@@ -107,7 +115,7 @@ func batchOfCreator(t *testing.T, driver, address string) {
 	s.batchIs(10, record.ElementActivating)
 	s.of(10, ops.BatchProcess, fmt.Sprintf(`{"tenantId":"green","batch":{"id":"b-1","takenAt":1000,"createdBy":%q}}`, creator))
 	store := open(t, address)
-	defer store.Close()
+	defer func() { store.Close() }()
 	send(t, store, s.records, func(int) bool { return true })
 	expect := func(when string) {
 		for caller, want := range map[string]int{creator: 1, "user:%": 0} {
@@ -119,10 +127,52 @@ func batchOfCreator(t *testing.T, driver, address string) {
 	}
 	expect("as written")
 	rewrite(t, driver, address, "UPDATE batches SET created_by = ''")
+	check(t, store.Close())
+	store = open(t, address)
 	expect("from an earlier release")
 }
 
 func rewrite(t *testing.T, driver, address, statement string) {
 	_, err := testkit.OpenDatabase(t, driver, address).ExecContext(t.Context(), statement)
 	check(t, err)
+}
+
+func TestARewindMigratesTheRowsThatItBringsBack(t *testing.T) {
+	s, file := orderedTransfer(""), opstest.NewFile(t)
+	store, tail := open(t, file), open(t, opstest.NewFile(t))
+	defer store.Close()
+	defer tail.Close()
+	ends := backUpAfter(t, store, s.records, 1)
+	rewrite(t, "sqlite", file, "UPDATE payments SET created_by = '', failure_state = ''")
+	s.step(contract.StepReserve, result("hold", "done", ""))
+	backUpAfter(t, store, s.records, 2)
+	check(t, store.Rewind(t.Context(), tail, 1, ends))
+	for caller, want := range map[string]int{creator: 1, "key:other": 0} {
+		found, err := store.CallerPayments(t.Context(), ops.CallerFilter{Tenant: "green", CreatedBy: caller}, ops.Page{})
+		if err != nil || len(found.Items) != want {
+			t.Errorf("%s has %d payments (%v), want %d", caller, len(found.Items), err, want)
+		}
+	}
+}
+
+func TestThePayeeSeesAFailureInVariablesUnlessAHookCausedIt(t *testing.T) {
+	for source, want := range map[string]int{contract.SourceHook: 0, contract.SourceScheme: 1} {
+		s, file := &stream{now: 1000}, opstest.NewFile(t)
+		s.start(1)
+		s.variables(1, `{"transactionId":"t-1","tenantId":"green","payeeTenantId":"blue","amount":{"amount":"1.00","currency":"USD"},
+			"quote":{"outcome":"rejected","code":"ACCOUNT_FROZEN","source":"`+source+`"}}`)
+		s.end(1, record.ElementCompleted)
+		store := open(t, file)
+		send(t, store, s.records, func(int) bool { return true })
+		for _, when := range []string{"as written", "from an earlier release"} {
+			found, err := store.Transfers(ops.WithTenants(t.Context(), []string{"blue"}), ops.TransferFilter{}, ops.Page{})
+			if err != nil || len(found.Items) != want {
+				t.Errorf("%s, %s: the payee has %d payments (%v), want %d", source, when, len(found.Items), err, want)
+			}
+			check(t, store.Close())
+			rewrite(t, "sqlite", file, "UPDATE payments SET failure_source = '', failure_state = ''")
+			store = open(t, file)
+		}
+		check(t, store.Close())
+	}
 }

@@ -26,11 +26,16 @@ var start = time.Date(2026, 5, 1, 0, 0, 0, 0, time.UTC)
 // filled is a store that a test writes directly.
 type filled struct {
 	testing.TB
-	store *ops.Store
-	db    *sql.DB
+	store   *ops.Store
+	db      *sql.DB
+	address string
 }
 
 func openStore(t testing.TB, driver, address string) filled {
+	return filled{t, openMigrated(t, address), testkit.OpenDatabase(t, driver, address), address}
+}
+
+func openMigrated(t testing.TB, address string) *ops.Store {
 	store, err := ops.Open(t.Context(), address)
 	if err != nil {
 		t.Fatal(err)
@@ -39,7 +44,7 @@ func openStore(t testing.TB, driver, address string) filled {
 	if _, err := store.Progress(t.Context(), 1); err != nil { // It migrates the store.
 		t.Fatal(err)
 	}
-	return filled{t, store, testkit.OpenDatabase(t, driver, address)}
+	return store
 }
 
 func openSQLite(t testing.TB) filled {
@@ -108,6 +113,7 @@ func (f filled) fill(payments, open int) {
 	f.exec(`INSERT INTO payment_names (name, instance_key) SELECT transaction_id, instance_key FROM payments
 		UNION ALL SELECT 't-' || (instance_key - 1), instance_key FROM payments WHERE instance_key %% 500 = 11 AND instance_key <= %d`,
 		payments-open)
+	openMigrated(f, f.address) // The rows have the form of an earlier release.
 }
 
 // ids reads all pages.
