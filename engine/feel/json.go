@@ -1,7 +1,11 @@
 package feel
 
 import (
+	"bytes"
+	"encoding/json/jsontext"
+	"errors"
 	"fmt"
+	"io"
 	"unicode/utf16"
 	"unicode/utf8"
 	"unsafe"
@@ -13,16 +17,46 @@ const MaxJSONDepth = 1000
 // FromJSON reads one JSON value. Numbers stay exact; strings without escapes, lists and objects share raw, which must
 // not change as long as the value is in use. An error says at which byte the text is wrong.
 func FromJSON(raw []byte) (Value, error) {
-	s := jsonChecker{raw: raw}
-	start := s.space(0)
-	end := s.value(start, 0)
-	if s.err == "" && s.space(end) != len(raw) {
-		s.fail(s.space(end), "unexpected text after the value")
+	// Escapes of unpaired surrogates are allowed, and only the second option does that.
+	decoder := jsontext.NewDecoder(bytes.NewBuffer(raw), jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
+	for isOpen := true; isOpen; isOpen = decoder.StackDepth() > 0 {
+		if err := checkToken(decoder, raw); err != nil {
+			return Null, err
+		}
 	}
-	if s.err != "" {
-		return Null, fmt.Errorf("invalid JSON at byte %d: %s", s.at, s.err)
+	end := int(decoder.InputOffset())
+	if rest := skipSpace(raw, end); rest < len(raw) {
+		return Null, invalidJSON(int64(rest), "unexpected text after the value")
 	}
-	return FromValidJSON(raw[start:end]), nil
+	return FromValidJSON(raw[:end]), nil
+}
+
+// checkToken reads the next token of raw, and applies the limits of FEEL's values to it.
+func checkToken(decoder *jsontext.Decoder, raw []byte) error {
+	from, depth := decoder.InputOffset(), decoder.StackDepth()
+	token, err := decoder.ReadToken()
+	if syntax, is := errors.AsType[*jsontext.SyntacticError](err); is {
+		return invalidJSON(syntax.ByteOffset, syntax.Err)
+	} else if err != nil {
+		return invalidJSON(int64(len(raw)), io.ErrUnexpectedEOF)
+	}
+	text := bytes.TrimLeft(raw[from:decoder.InputOffset()], ",: \t\r\n")
+	at := decoder.InputOffset() - int64(len(text))
+	switch kind := token.Kind(); {
+	case depth > MaxJSONDepth && kind != '}' && kind != ']':
+		return invalidJSON(at, "nested too deeply")
+	case kind == '"' && !utf8.Valid(text):
+		return invalidJSON(at, "string is not UTF-8")
+	case kind == '0':
+		if _, ok := parseNumber(alias(text)); !ok {
+			return invalidJSON(at, "number is out of range")
+		}
+	}
+	return nil
+}
+
+func invalidJSON(offset int64, reason any) error {
+	return fmt.Errorf("invalid JSON at byte %d: %v", offset, reason)
 }
 
 // FromValidJSON is FromJSON for text that is known to be one valid JSON value (it was checked when it entered the

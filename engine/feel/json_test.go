@@ -36,6 +36,7 @@ func TestJSONComesOutAsItWentIn(t *testing.T) {
 		`1.0`:                                  `1`,
 		`100000000000000000000000000000000001`: `100000000000000000000000000000000001`,
 		`"\u0001<&"`:                           `"\u0001<&"`,
+		`"\ud800"`:                             "\"\ufffd\"",
 		`null`:                                 `null`,
 		`true`:                                 `true`,
 	} {
@@ -61,16 +62,16 @@ func TestTheLastOfEqualKeysCounts(t *testing.T) {
 
 func TestInvalidJSONSaysWhere(t *testing.T) {
 	for in, want := range map[string]string{
-		``:                          "byte 0: unexpected end",
-		`{"a":1,}`:                  "byte 7: expected a quoted name",
-		`[1 2]`:                     "byte 3: expected ',' or ']'",
-		`{"a" 1}`:                   "byte 5: expected ':'",
-		`"abc`:                      "byte 4: string is not closed",
-		`"a` + "\n" + `"`:           "byte 2: control character",
-		`"\x"`:                      "byte 2: unknown escape",
+		``:                          "byte 0: unexpected EOF",
+		`{"a":1,}`:                  "byte 6: invalid character ','",
+		`[1 2]`:                     "byte 3: invalid character '2'",
+		`{"a" 1}`:                   "byte 5: invalid character '1'",
+		`"abc`:                      "byte 4: unexpected EOF",
+		`"a` + "\n" + `"`:           "byte 2: invalid character",
+		`"\x"`:                      "byte 1: invalid escape",
 		`01`:                        "byte 1: unexpected text",
-		`1.`:                        "byte 2: expected a digit",
-		`nul`:                       "byte 0: expected a value",
+		`1.`:                        "byte 0: unexpected EOF",
+		`nul`:                       "byte 3: unexpected EOF",
 		"\"\xff\"":                  "byte 0: string is not UTF-8",
 		`1e99999`:                   "byte 0: number is out of range",
 		strings.Repeat("[", 100000): "nested too deeply",

@@ -291,3 +291,5 @@ func numberText(v Value) string {
 	}
 	return b.String()
 }
+
+func isDigit(c byte) bool { return c >= '0' && c <= '9' }

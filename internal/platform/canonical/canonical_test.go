@@ -21,6 +21,9 @@ func TestJSON(t *testing.T) {
 		{"members are ordered by UTF-16 units", "{\"\uFB33\":1,\"\U0001F600\":2,\"\u20ac\":3}", "{\"\u20ac\":3,\"\U0001F600\":2,\"\uFB33\":1}"},
 		{"the empty name comes first", `{"a":1,"":2}`, `{"":2,"a":1}`},
 		{"of two members with one name the last counts", `{"a":1,"a":2}`, `{"a":2}`},
+		{"a duplicate may be nested and escaped", `[{"b":"<\u2028","a":9,"\u0061":1.0}]`, "[{\"a\":1.0,\"b\":\"<\u2028\"}]"},
+		{"invalid UTF-8 is replaced", "\"\xff\xed\xa0\x80\\ud800\"", `"` + strings.Repeat("\ufffd", 5) + `"`},
+		{"names that differ in invalid bytes are duplicates", "{\"\xff\":2,\"\xfe\":1}", "{\"\ufffd\":1}"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			got, err := JSON([]byte(c.in))
@@ -29,7 +32,7 @@ func TestJSON(t *testing.T) {
 			}
 		})
 	}
-	for _, bad := range []string{"", "{", "{} {}", "{}x", `{"a":01}`, "nul"} {
+	for _, bad := range []string{"", "{", "{} {}", "{}x", `{"a":1,"a":2}x`, `{"a":01}`, "nul"} {
 		if got, err := JSON([]byte(bad)); err == nil {
 			t.Errorf("JSON(%q) = %s, want an error", bad, got)
 		}

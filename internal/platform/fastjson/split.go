@@ -2,95 +2,98 @@ package fastjson
 
 import (
 	"bytes"
+	"encoding/json/jsontext"
+	"fmt"
 	"iter"
+	"sync"
 )
 
-// Members yields the names and values of an object without decoding or copying them. A name keeps its escapes. The text must be valid
-// JSON, as the engine's is. Of any other value than an object it yields nothing.
+// Reader walks a JSON text once, without decoding or copying its values. After an error it yields nothing more. After a loop has been
+// left early, nothing more may be read.
+type Reader struct {
+	buffer  bytes.Buffer // A decoder reads this type in place, so values stay valid and share the memory of the text.
+	decoder jsontext.Decoder
+	err     error
+}
+
+var readers = sync.Pool{New: func() any { return new(Reader) }}
+
+// Read calls read with a reader of a text, and returns the reader's first error. The reader is valid only during that call.
+func Read(text []byte, read func(*Reader)) error {
+	r := readers.Get().(*Reader)
+	defer readers.Put(r)
+	r.buffer, r.err = *bytes.NewBuffer(text), nil
+	r.decoder.Reset(&r.buffer, jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
+	read(r)
+	return r.err
+}
+
+// Value reads the next value as text.
+func (r *Reader) Value() (value []byte) {
+	if r.err == nil {
+		value, r.err = r.decoder.ReadValue()
+	}
+	return value
+}
+
+// Members reads an object or null, and yields each name with its escapes. A value that the loop does not read is skipped.
+func (r *Reader) Members() iter.Seq[[]byte] {
+	return func(yield func(name []byte) bool) {
+		for more := r.begin('{'); more && r.hasMore('}'); {
+			name := r.Value()
+			afterName := r.decoder.InputOffset()
+			more = r.err == nil && yield(name[1:len(name)-1])
+			if r.decoder.InputOffset() == afterName {
+				r.Value()
+			}
+		}
+	}
+}
+
+// Elements reads an array or null, and yields before each element. The loop must read that element.
+func (r *Reader) Elements() func(yield func() bool) {
+	return func(yield func() bool) {
+		for more := r.begin('['); more && r.hasMore(']'); {
+			more = yield()
+		}
+	}
+}
+
+// begin reads the first token of an object or an array. It reports false for null, and fails on any other value.
+func (r *Reader) begin(kind jsontext.Kind) bool {
+	got := r.token()
+	if r.err == nil && got != kind && got != 'n' {
+		r.err = fmt.Errorf("a value does not begin with %v", kind)
+	}
+	return got == kind
+}
+
+// hasMore reports whether an object or an array continues, and otherwise reads its end.
+func (r *Reader) hasMore(end jsontext.Kind) bool {
+	if r.decoder.PeekKind() == end {
+		r.token()
+		return false
+	}
+	return r.err == nil
+}
+
+func (r *Reader) token() jsontext.Kind {
+	var token jsontext.Token
+	if r.err == nil {
+		token, r.err = r.decoder.ReadToken()
+	}
+	return token.Kind()
+}
+
+// Members yields the names and values of an object that is valid JSON, as the engine's is. Of any other value it yields nothing.
 func Members(text []byte) iter.Seq2[[]byte, []byte] {
 	return func(yield func(name, value []byte) bool) {
-		rest, more := cutByte(text, '{')
-		for more {
-			var name, value []byte
-			name, rest = cutValue(rest)
-			if rest, more = cutByte(rest, ':'); !more || len(name) < 2 {
-				return
+		_ = Read(text, func(r *Reader) { // Its only error is that of another kind of value.
+			for name := range r.Members() {
+				if value := r.Value(); r.err != nil || !yield(name, value) {
+					return
+				}
 			}
-			value, rest = cutValue(rest)
-			if !yield(name[1:len(name)-1], value) {
-				return
-			}
-			rest, more = cutByte(rest, ',')
-		}
-	}
-}
-
-// Elements is [Members] for an array.
-func Elements(text []byte) iter.Seq[[]byte] {
-	return func(yield func(value []byte) bool) {
-		rest, more := cutByte(text, '[')
-		for more {
-			var value []byte
-			if value, rest = cutValue(rest); len(value) == 0 || !yield(value) {
-				return
-			}
-			rest, more = cutByte(rest, ',')
-		}
-	}
-}
-
-func isSpace(c byte) bool { return c <= ' ' }
-
-func skipSpace(text []byte) []byte {
-	for len(text) > 0 && isSpace(text[0]) {
-		text = text[1:]
-	}
-	return text
-}
-
-func cutByte(text []byte, c byte) (rest []byte, found bool) {
-	text = skipSpace(text)
-	if len(text) == 0 || text[0] != c {
-		return text, false
-	}
-	return text[1:], true
-}
-
-// cutValue splits a text after its first value.
-func cutValue(text []byte) (value, rest []byte) {
-	text = skipSpace(text)
-	end, depth := 0, 0
-	for ; end < len(text); end++ {
-		c := text[end]
-		if depth == 0 && (c == ',' || c == ':' || c == '}' || c == ']' || isSpace(c)) {
-			break
-		}
-		switch c {
-		case '"':
-			end = closingQuote(text, end)
-		case '{', '[':
-			depth++
-		case '}', ']':
-			depth--
-		}
-	}
-	return text[:end:end], text[end:]
-}
-
-// closingQuote returns the index of the quote that ends a string, or the text's last index if there is none.
-func closingQuote(text []byte, opening int) int {
-	for at := opening; ; {
-		next := bytes.IndexByte(text[at+1:], '"')
-		if next < 0 {
-			return len(text) - 1
-		}
-		at += 1 + next
-		backslashes := 0
-		for text[at-1-backslashes] == '\\' {
-			backslashes++
-		}
-		if backslashes%2 == 0 {
-			return at
-		}
+		})
 	}
 }

@@ -30,9 +30,11 @@ func FuzzMembersAndElementsAgreeWithEncodingJSON(f *testing.F) {
 			members[unescaped] = value
 		}
 		var elements, wantElements []json.RawMessage
-		for value := range fastjson.Elements([]byte(text)) {
-			elements = append(elements, value)
-		}
+		_ = fastjson.Read([]byte(text), func(r *fastjson.Reader) { // Another kind of value has none.
+			for range r.Elements() {
+				elements = append(elements, r.Value())
+			}
+		})
 		if !json.Valid([]byte(text)) {
 			return // It must only not panic.
 		}
@@ -42,4 +44,29 @@ func FuzzMembersAndElementsAgreeWithEncodingJSON(f *testing.F) {
 			t.Errorf("%s: got %q and %q", text, members, elements)
 		}
 	})
+}
+
+func TestAReaderSkipsWhatIsNotReadAndReportsAnotherKindOfValue(t *testing.T) {
+	for text, want := range map[string]string{
+		`{"a":{"list":[0]},"list":[1,{"b":2}],"c":"]","list":null,"list":[3]}`: `[1 {"b":2} 3] true`,
+		`null`:                   `[] true`,
+		`{"list":{},"list":[1]}`: `[] false`,
+		`[]`:                     `[] false`,
+		`{"list":[1],"a":`:       `[1] false`,
+		``:                       `[] false`,
+	} {
+		var got []string
+		err := fastjson.Read([]byte(text), func(r *fastjson.Reader) {
+			for name := range r.Members() {
+				if string(name) == "list" {
+					for range r.Elements() {
+						got = append(got, string(r.Value()))
+					}
+				}
+			}
+		})
+		if fmt.Sprint(got, err == nil) != want {
+			t.Errorf("%s: got %v and %v, want %s", text, got, err, want)
+		}
+	}
 }

@@ -1,6 +1,7 @@
 package executor
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -23,81 +24,78 @@ type input struct {
 // variables to the fold, which has decoded most of them before. The entries share the memory of text.
 func (in *input) UnmarshalJSON(text []byte) error {
 	var r journalReader
-	for name, value := range fastjson.Members(text) {
-		switch string(name) {
-		case "payhubJournal":
-			in.Journal = r.journal(value)
-		case contract.VarPaymentOutcome:
-			in.Outcome = value
+	err := fastjson.Read(text, func(reader *fastjson.Reader) {
+		r.Reader = reader
+		for name := range r.Members() {
+			switch string(name) {
+			case "payhubJournal":
+				in.Journal = r.journal()
+			case contract.VarPaymentOutcome:
+				in.Outcome = r.Value()
+			}
 		}
-	}
-	if r.err != nil {
-		return fmt.Errorf("read the journal of a job: %w", r.err)
+	})
+	if err = cmp.Or(err, r.err); err != nil {
+		return fmt.Errorf("read the journal of a job: %w", err)
 	}
 	in.payment = payment.Fold(in.Journal.Entries)
 	return nil
 }
 
 // journalReader reads what the engine writes for a [Journal], and collects the errors.
-type journalReader struct{ err error }
+type journalReader struct {
+	*fastjson.Reader
+	err error
+}
 
-func (r *journalReader) journal(text []byte) (j Journal) {
-	r.expect(text, '{')
-	for name, value := range fastjson.Members(text) {
+func (r *journalReader) journal() (j Journal) {
+	for name := range r.Members() {
 		switch string(name) {
 		case "owner":
-			j.Owner = r.integer(value, 64)
+			j.Owner = r.integer(64)
 		case "now":
-			j.Now = r.integer(value, 64)
+			j.Now = r.integer(64)
 		case "step":
-			j.Step = int32(r.integer(value, 32))
+			j.Step = int32(r.integer(32))
 		case "entries":
-			r.expect(value, '[')
 			const usual = 8
 			j.Entries = make([]payment.Entry, 0, usual)
-			for entry := range fastjson.Elements(value) {
-				j.Entries = append(j.Entries, r.entry(entry))
+			for range r.Elements() {
+				j.Entries = append(j.Entries, r.entry())
 			}
 		}
 	}
 	return j
 }
 
-func (r *journalReader) entry(text []byte) (e payment.Entry) {
-	r.expect(text, '{')
-	for name, value := range fastjson.Members(text) {
+func (r *journalReader) entry() (e payment.Entry) {
+	for name := range r.Members() {
 		switch string(name) {
 		case "sequence":
-			e.Sequence = int32(r.integer(value, 32))
+			e.Sequence = int32(r.integer(32))
 		case "at":
-			e.At = r.integer(value, 64)
+			e.At = r.integer(64)
 		case "kind":
-			e.Kind = r.text(value)
+			e.Kind = r.text()
 		case "name":
-			e.Name = r.text(value)
+			e.Name = r.text()
 		case "ref":
-			e.Ref = int32(r.integer(value, 32))
+			e.Ref = int32(r.integer(32))
 		case "variables":
-			e.Variables = value
+			e.Variables = r.Value()
 		}
 	}
 	return e
 }
 
-func (r *journalReader) expect(value []byte, first byte) {
-	if len(value) == 0 || value[0] != first && string(value) != "null" {
-		r.err = errors.Join(r.err, fmt.Errorf("a value does not begin with %c", first))
-	}
-}
-
-func (r *journalReader) integer(value []byte, bits int) int64 {
-	n, err := strconv.ParseInt(string(value), 10, bits)
+func (r *journalReader) integer(bits int) int64 {
+	n, err := strconv.ParseInt(string(r.Value()), 10, bits)
 	r.err = errors.Join(r.err, err)
 	return n
 }
 
-func (r *journalReader) text(value []byte) string {
-	s, err := fastjson.String(value)
+func (r *journalReader) text() string {
+	s, err := fastjson.String(r.Value())
 	r.err = errors.Join(r.err, err)
 	return s
 }

@@ -5,6 +5,8 @@ package jsonbody
 import (
 	"bytes"
 	"encoding/json"
+	"encoding/json/jsontext"
+	jsonv2 "encoding/json/v2"
 	"errors"
 	"fmt"
 	"io"
@@ -20,12 +22,18 @@ const MaxSize = 64 << 10
 // objectLimits allow as many values as fit into MaxSize. They also bound one row of a batch, whose body is far larger.
 var objectLimits = jsonlimit.Limits{Depth: 16, Items: MaxSize / 2, Members: MaxSize / 2, Values: MaxSize / 2}
 
+// canonicalForm leaves duplicates to [validateObject]. The text is known to be UTF-8, so AllowInvalidUTF8 only admits the escapes of
+// unpaired surrogates.
+var canonicalForm = jsonv2.JoinOptions(jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true),
+	jsontext.ReorderRawObjects(true), jsontext.EscapeForHTML(true), jsontext.EscapeForJS(true))
+
 // ByteOrderMark is what Windows editors put in front of UTF-8. A JSON parser may ignore it (RFC 8259 §8.1).
 const ByteOrderMark = "\ufeff"
 
-// Canonical checks that a text is one JSON object without duplicate keys, not nested too deeply, and gives it in
-// canonical spelling. Keys that differ only in case are duplicates: JSON readers differ on which of them counts. Errors
-// never quote values.
+// Canonical validates a JSON object, and returns it with sorted keys and no white space. Keys that differ only in case are duplicates,
+// because JSON readers differ on which of them counts. Errors never quote values.
+//
+// The hash of the result is stored with an idempotency key, so its bytes must never change. They are those of encoding/json.
 func Canonical(text []byte) ([]byte, error) {
 	text = bytes.TrimPrefix(text, []byte(ByteOrderMark))
 	if len(bytes.TrimSpace(text)) == 0 {
@@ -37,83 +45,53 @@ func Canonical(text []byte) ([]byte, error) {
 	if exceeded := objectLimits.Check(text); exceeded != nil {
 		return nil, exceeded
 	}
-	d := json.NewDecoder(bytes.NewReader(text))
-	d.UseNumber()
-	value, err := canonicalValue(d)
+	hasSurrogateKey, err := validateObject(text)
 	if err != nil {
 		return nil, err
 	}
-	if _, err := d.Token(); err != io.EOF {
-		return nil, errors.New("has data after the JSON object")
+	if !hasSurrogateKey {
+		return jsontext.AppendFormat(nil, text, canonicalForm)
 	}
-	if _, ok := value.(map[string]any); !ok {
-		return nil, errors.New("is not a JSON object")
+	// jsontext sorts keys by UTF-16 units, and the stored order is that of UTF-8 bytes. The two differ only for such a key.
+	decoder := json.NewDecoder(bytes.NewReader(text))
+	decoder.UseNumber()
+	var object any
+	if decoder.Decode(&object) != nil {
+		return nil, errors.New("is not JSON")
 	}
-	return json.Marshal(value)
+	return json.Marshal(object)
 }
 
-func canonicalValue(d *json.Decoder) (any, error) {
-	token, err := d.Token()
-	if err != nil {
-		var syntax *json.SyntaxError
-		if errors.As(err, &syntax) {
-			return nil, fmt.Errorf("is not JSON: %s at byte %d", strings.TrimPrefix(firstWords(syntax.Error()), "invalid "), syntax.Offset)
+// validateObject rejects all but one JSON object without duplicate keys. It reports whether a key has a character beyond U+FFFF.
+func validateObject(text []byte) (hasSurrogateKey bool, _ error) {
+	decoder := jsontext.NewDecoder(bytes.NewBuffer(text), canonicalForm)
+	var keys []map[string]bool // of each open object, in lower case
+	for isOpen := true; isOpen; isOpen = decoder.StackDepth() > 0 {
+		token, err := decoder.ReadToken()
+		if syntax, is := errors.AsType[*jsontext.SyntacticError](err); is && !errors.Is(err, io.ErrUnexpectedEOF) {
+			return false, fmt.Errorf("is not JSON: it has a syntax error at byte %d", syntax.ByteOffset)
+		} else if err != nil {
+			return false, errors.New("is not complete JSON")
 		}
-		return nil, errors.New("is not complete JSON")
-	}
-	delim, ok := token.(json.Delim)
-	if !ok {
-		return token, nil
-	}
-	if delim == '[' {
-		return canonicalArray(d)
-	}
-	object, seen := map[string]any{}, map[string]bool{}
-	for d.More() {
-		token, err := d.Token()
-		if err != nil {
-			return nil, errors.New("is not JSON: a key is malformed")
-		}
-		key, ok := token.(string)
-		if !ok {
-			return nil, errors.New("is not JSON: a key is not a string")
-		}
-		if folded := strings.ToLower(key); seen[folded] {
-			return nil, fmt.Errorf("has a key twice (at byte %d)", d.InputOffset())
-		} else {
-			seen[folded] = true
-		}
-		if object[key], err = canonicalValue(d); err != nil {
-			return nil, err
+		switch container, length := decoder.StackIndex(decoder.StackDepth()); {
+		case token.Kind() == '{':
+			keys = append(keys, map[string]bool{})
+		case token.Kind() == '}':
+			keys = keys[:len(keys)-1]
+		case container == '{' && length%2 == 1:
+			seen, key := keys[len(keys)-1], strings.ToLower(token.String())
+			if seen[key] {
+				return false, fmt.Errorf("has a key twice (at byte %d)", decoder.InputOffset())
+			}
+			seen[key] = true
+			hasSurrogateKey = hasSurrogateKey || strings.ContainsFunc(key, func(r rune) bool { return r > 0xFFFF })
 		}
 	}
-	return object, closing(d)
-}
-
-func canonicalArray(d *json.Decoder) (any, error) {
-	array := []any{}
-	for d.More() {
-		v, err := canonicalValue(d)
-		if err != nil {
-			return nil, err
-		}
-		array = append(array, v)
+	if _, err := decoder.ReadToken(); err != io.EOF {
+		return false, errors.New("has data after the JSON object")
 	}
-	return array, closing(d)
-}
-
-// closing reads the end of an object or array.
-func closing(d *json.Decoder) error {
-	if _, err := d.Token(); err != nil {
-		return errors.New("is not complete JSON")
+	if jsontext.Value(text).Kind() != '{' {
+		return false, errors.New("is not a JSON object")
 	}
-	return nil
-}
-
-// firstWords cuts what encoding/json quotes of the input.
-func firstWords(text string) string {
-	if i := strings.IndexByte(text, '\''); i > 0 {
-		return strings.TrimSpace(text[:i])
-	}
-	return text
+	return hasSurrogateKey, nil
 }
