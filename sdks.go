@@ -12,7 +12,7 @@ import (
 
 //go:embed LICENSE go.mod go.sum engine/enginepb/*.go engine/feel/*.go engine/feel/zoneinfo.zip engine/gatewaypb/*.go
 //go:embed connectors/sdk/*.go connectors/sdk/*/*.go connectors/sdk/internal/*/*.go connectors/sdktest/*.go
-//go:embed internal/platform/fastjson/*.go internal/platform/mask/*.go
+//go:embed internal/platform/fastjson/*.go internal/platform/mask/*.go internal/platform/retry/*.go
 //go:embed connectors/sdk/java/pom.xml connectors/sdk/java/src
 //go:embed connectors/sdk/python/pyproject.toml connectors/sdk/python/src/*/*.py connectors/sdk/python/src/*/py.typed
 //go:embed connectors/sdk/typescript/package.json connectors/sdk/typescript/tsconfig.json connectors/sdk/typescript/src

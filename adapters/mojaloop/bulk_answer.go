@@ -77,7 +77,7 @@ func (p *Participant) await(ctx context.Context, engine JobEngine, b bulk, parts
 		}
 		return err
 	}
-	for range (retry.Backoff{First: 20 * time.Millisecond, StopAt: time.Second}).Attempts(step) {
+	for range (retry.Backoff{Min: 20 * time.Millisecond, StopAt: time.Second}).Attempts(step) {
 		open, err = look(step, engine, b, parts, begin)
 		switch {
 		case err != nil && step.Err() != nil && ctx.Err() == nil:

@@ -118,7 +118,7 @@ func queryHolder(ctx context.Context, engine Creator, query sdk.Once) (none cont
 	if _, _, err := engine.CreateOnce(ctx, query); err != nil {
 		return none, err
 	}
-	for range (retry.Backoff{First: 20 * time.Millisecond, StopAt: partyLinger / 2}).Polls(ctx) {
+	for range (retry.Backoff{Min: 20 * time.Millisecond, StopAt: partyLinger / 2}).Polls(ctx) {
 		view, err := engine.Lookup(ctx, query.OnceKey)
 		if err != nil {
 			return none, err

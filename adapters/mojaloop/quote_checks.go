@@ -27,7 +27,7 @@ func checkQuote(ctx context.Context, p *Participant, r quoteReply) (contract.Hoo
 	}
 	ctx, cancel := context.WithTimeout(ctx, lease/2)
 	defer cancel()
-	for range (retry.Backoff{First: 20 * time.Millisecond}).Attempts(ctx) {
+	for range (retry.Backoff{Min: 20 * time.Millisecond}).Attempts(ctx) {
 		run, err := p.legs.starts.CheckQuote(ctx, r.Body.QuoteID, terms, payment.Leg{Account: r.payee.Account, Name: r.payee.Name})
 		if err != nil || run.Outcome != "" {
 			return run, err

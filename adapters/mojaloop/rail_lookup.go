@@ -99,7 +99,7 @@ func (o *openLookup) accepts(response contract.SchemeAnswer) bool {
 func (o *openLookup) await(ctx context.Context, timeout time.Duration) (contract.SchemeAnswer, bool) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	for pause := range (retry.Backoff{First: o.rail.relayAfter, Max: time.Second}).Pauses() {
+	for pause := range (retry.Backoff{Min: o.rail.relayAfter, Max: time.Second}).Pauses() {
 		select {
 		case response := <-o.responses:
 			return response, true

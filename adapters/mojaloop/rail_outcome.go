@@ -120,7 +120,7 @@ func (t transfer) query(ctx context.Context) rail.Result {
 
 // awaitOutcome gives the switch time to respond before an operator's decision takes effect.
 func (t transfer) awaitOutcome(ctx context.Context) (rail.Result, bool) {
-	for range (retry.Backoff{First: 50 * time.Millisecond, StopAt: 2 * time.Second}).Polls(ctx) {
+	for range (retry.Backoff{Min: 50 * time.Millisecond, StopAt: 2 * time.Second}).Polls(ctx) {
 		if p, err := t.payments.Get(ctx, t.op.Payment.Journal); err == nil && p != nil {
 			if result, known := t.outcome(p.Memos); known {
 				return result, true

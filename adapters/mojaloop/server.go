@@ -259,7 +259,7 @@ func (s *Server) sayAgain(m message) {
 	}
 	s.background.Go(func() {
 		defer func() { <-s.room }()
-		for range (retry.Backoff{First: 300 * time.Millisecond, StopAt: time.Second}).Attempts(s.life) {
+		for range (retry.Backoff{Min: 300 * time.Millisecond, StopAt: time.Second}).Attempts(s.life) {
 			what, err := s.send(s.life, m)
 			if what == accepted || what == refused {
 				return

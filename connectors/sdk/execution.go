@@ -15,6 +15,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk/trace"
 	"github.com/payhub/payhub/engine/gatewaypb"
+	"github.com/payhub/payhub/internal/platform/retry"
 )
 
 // execution is one delivery of a job, from the handler's start to the engine's acknowledgement.
@@ -74,7 +75,7 @@ func (e *execution) keepLease(ctx context.Context) (stop func()) {
 				e.log.Warn("the lease cannot be extended", "status", code)
 				return
 			}
-			sleep(ctx, lease/2)
+			retry.Sleep(ctx, lease/2)
 		}
 	})
 	return func() {
@@ -102,7 +103,7 @@ func (e *execution) report(v verdict) error {
 	defer cancel()
 	for n := 1; ; n++ {
 		err := e.send(ctx, v)
-		if err == nil || !transient(status.Code(err)) || unreportable(err) || ctx.Err() != nil || !sleep(ctx, e.worker.reconnect.After(n)) {
+		if err == nil || !transient(status.Code(err)) || unreportable(err) || ctx.Err() != nil || !retry.Sleep(ctx, e.worker.reconnect.After(n)) {
 			return err
 		}
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk/schema"
 	"github.com/payhub/payhub/connectors/sdk/trace"
+	"github.com/payhub/payhub/internal/platform/retry"
 )
 
 // Handling is everything that can be said about how jobs of one type are done that always know their outcome. Only Do
@@ -235,6 +236,10 @@ func Lease(d time.Duration) HandlerOption {
 
 // Timeout ends the context of a handler's run; default 5 min. After it the lease is extended no more.
 func Timeout(d time.Duration) HandlerOption { return func(s *settings) { s.timeout = d } }
+
+// Backoff is a growing pause: Min, then Factor times the one before, and at most Max. A worker draws each pause between half and all
+// of that.
+type Backoff = retry.Backoff
 
 // RetryBackoff sets how long the engine waits before a job that failed is handed out again; default 1 s doubling
 // up to 1 min, with jitter.

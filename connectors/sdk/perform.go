@@ -12,6 +12,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk/internal/delivery"
 	"github.com/payhub/payhub/connectors/sdk/trace"
+	"github.com/payhub/payhub/internal/platform/retry"
 )
 
 // verdict is what is to be reported to the engine.
@@ -157,7 +158,7 @@ func (p performer) clearUp(ctx context.Context, job Job[any]) result[any] {
 			o.kind = kindUnknown
 			return o
 		}
-		if o.kind != kindUnknown || n >= p.settings.asks || !sleep(ctx, pause.After(n)) {
+		if o.kind != kindUnknown || n >= p.settings.asks || !retry.Sleep(ctx, pause.After(n)) {
 			return o
 		}
 	}

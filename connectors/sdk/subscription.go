@@ -15,6 +15,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/payhub/payhub/engine/gatewaypb"
+	"github.com/payhub/payhub/internal/platform/retry"
 )
 
 // subscription takes the jobs of one type: a stream for what becomes available from now on, polls for what was
@@ -70,7 +71,7 @@ func (s *subscription) stream(ctx context.Context) {
 		}
 		if ctx.Err() == nil {
 			s.trouble(ctx, "the job stream is broken; polling until it is restored", err, failures)
-			sleep(ctx, s.worker.reconnect.After(failures))
+			retry.Sleep(ctx, s.worker.reconnect.After(failures))
 		}
 	}
 }
@@ -168,7 +169,7 @@ func (s *subscription) poll(ctx context.Context) {
 		case err != nil:
 			failures++
 			s.trouble(ctx, "job activation failed; retrying", err, failures)
-			sleep(ctx, s.worker.reconnect.After(failures))
+			retry.Sleep(ctx, s.worker.reconnect.After(failures))
 		case jobs == 0:
 			failures = 0
 			s.pause(ctx)
@@ -234,7 +235,7 @@ func (s *subscription) pause(ctx context.Context) {
 	select {
 	case <-t.C:
 	case <-s.poke:
-		sleep(ctx, s.worker.reconnect.Min) // however often it is asked for
+		retry.Sleep(ctx, s.worker.reconnect.Min) // however often it is asked for
 	case <-ctx.Done():
 	}
 }

@@ -36,7 +36,7 @@ func (o *roster) teller(ctx context.Context, p *peer) {
 		case <-ctx.Done():
 			return
 		}
-		for range (retry.Backoff{First: firstAnnounceRest, Max: lastAnnounceRest}).Attempts(ctx) {
+		for range (retry.Backoff{Min: firstAnnounceRest, Max: lastAnnounceRest}).Attempts(ctx) {
 			if o.announce(ctx, p) {
 				break
 			}

@@ -141,7 +141,7 @@ func AwaitDefinitions(ctx context.Context, r Asker, keys []int64) {
 			continue // it made them
 		}
 		all.Go(func() {
-			for range (retry.Backoff{First: firstLook, Max: lastLook}).Attempts(ctx) {
+			for range (retry.Backoff{Min: firstLook, Max: lastLook}).Attempts(ctx) {
 				answer, err := r.Query(ctx, id, QueryKnows, body)
 				if err == nil && len(answer) == 1 && answer[0] == 1 {
 					return

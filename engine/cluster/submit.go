@@ -87,7 +87,7 @@ func (r *Router) insist(ctx context.Context, changed <-chan struct{}, err error,
 	}
 	patience := time.NewTimer(r.config.Patience)
 	defer patience.Stop()
-	for rest := range (retry.Backoff{First: firstTry, Max: lastTry}).Pauses() {
+	for rest := range (retry.Backoff{Min: firstTry, Max: lastTry}).Pauses() {
 		again := time.NewTimer(rest)
 		select {
 		case <-changed:

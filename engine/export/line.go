@@ -275,7 +275,7 @@ func (l *line) untilDue() time.Duration {
 
 // retry calls do until it succeeds, with growing waits; false when the context ended.
 func (l *line) retry(ctx context.Context, what string, do func() error) bool {
-	for backOff := range (retry.Backoff{First: firstBackOff, Max: l.config.LongestBackOff}).Pauses() {
+	for backOff := range (retry.Backoff{Min: firstBackOff, Max: l.config.LongestBackOff}).Pauses() {
 		if ctx.Err() != nil {
 			return false
 		}

@@ -12,7 +12,7 @@ import (
 )
 
 // movePolls paces the lookups of a key whose target has not reported yet. The report normally takes two commits.
-var movePolls = retry.Backoff{First: 2 * time.Millisecond, Max: 250 * time.Millisecond}
+var movePolls = retry.Backoff{Min: 2 * time.Millisecond, Max: 250 * time.Millisecond}
 
 // MoveTarget returns the added partition that this gateway proposes for the payment of a new key, or 0 if it stays at the key's home.
 func (s *Server) MoveTarget(tenantID, api, key string) int32 {

@@ -54,7 +54,7 @@ func (r *Replica) succeed(dead raft.ServerID) {
 	defer limit.Stop()
 	vacant := func() bool { return r.Leader() == "" && rf.State() == raft.Follower && rf.CurrentTerm() == term }
 	wait := time.Duration(place) * successionStep
-	for pause := range (retry.Backoff{First: successionPause}).Pauses() {
+	for pause := range (retry.Backoff{Min: successionPause}).Pauses() {
 		select {
 		case <-r.stop:
 			return

@@ -28,7 +28,7 @@ var errBuilding = errors.New("another node is building the indexes")
 
 // completeIndexes tries to build the missing indexes until it succeeds, or the store is closed.
 func (s *Store) completeIndexes() {
-	for range (retry.Backoff{First: time.Second, Max: time.Minute}).Attempts(s.life) {
+	for range (retry.Backoff{Min: time.Second, Max: time.Minute}).Attempts(s.life) {
 		if s.ready(s.life) != nil { // Each query reports that.
 			continue
 		}

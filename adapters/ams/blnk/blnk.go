@@ -123,7 +123,7 @@ func (c *core) write(ctx context.Context, method, path string, body any) (reply 
 	if err := ctx.Err(); err != nil {
 		return wire.Reply{}, wire.NotSent{Cause: err}
 	}
-	for range (retry.Backoff{First: 10 * time.Millisecond, StopAt: 2 * time.Second}).Attempts(ctx) {
+	for range (retry.Backoff{Min: 10 * time.Millisecond, StopAt: 2 * time.Second}).Attempts(ctx) {
 		reply, err = c.send(context.WithoutCancel(ctx), wire.Request{Method: method, URL: c.url + path, Body: body, Padding: writePadding})
 		if err != nil || reply.Status != http.StatusLocked {
 			break

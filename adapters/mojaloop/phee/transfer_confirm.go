@@ -56,7 +56,7 @@ func fulfilAndConfirm(
 
 // awaitState polls until there is a state or an error, for confirmationWait at most.
 func awaitState(ctx context.Context, read func() (string, error)) (state string, err error) {
-	for range (retry.Backoff{First: 20 * time.Millisecond, StopAt: confirmationWait / 2}).Polls(ctx) {
+	for range (retry.Backoff{Min: 20 * time.Millisecond, StopAt: confirmationWait / 2}).Polls(ctx) {
 		if state, err = read(); state != "" || err != nil {
 			return state, err
 		}

@@ -63,7 +63,7 @@ func (r *Rail) Statement(ctx context.Context, from, to time.Time) (rail.Statemen
 }
 
 // A page is requested again after a pause that doubles, or a long statement of an unreliable provider would hardly ever be read whole.
-var pageBackoff = retry.Backoff{First: 250 * time.Millisecond, StopAt: 2 * time.Second}
+var pageBackoff = retry.Backoff{Min: 250 * time.Millisecond, StopAt: 2 * time.Second}
 
 func (r *Rail) readPage(ctx context.Context, query url.Values) (_ statementPage, err error) {
 	for range pageBackoff.Attempts(ctx) {

@@ -59,7 +59,7 @@ func (l Lock) Do(ctx context.Context, work func(context.Context) error) error {
 }
 
 func (l Lock) acquire(ctx context.Context, tx *sql.Tx) error {
-	for range (retry.Backoff{First: 10 * time.Millisecond, Max: 250 * time.Millisecond}).Attempts(ctx) {
+	for range (retry.Backoff{Min: 10 * time.Millisecond, Max: 250 * time.Millisecond}).Attempts(ctx) {
 		if held, err := l.try(ctx, tx); held || err != nil {
 			return err
 		}

@@ -45,7 +45,7 @@ func (timeoutSetter) SessionUnlock(ctx context.Context, conn *sql.Conn) error {
 // Up applies the pending migrations, and repeats one that is blocked until ctx ends.
 func Up(ctx context.Context, provider *goose.Provider) error {
 	var blocked error
-	for range (retry.Backoff{First: lockTimeout, Max: 10 * time.Second}).Attempts(ctx) {
+	for range (retry.Backoff{Min: lockTimeout, Max: 10 * time.Second}).Attempts(ctx) {
 		_, err := provider.Up(ctx)
 		if failure, ok := errors.AsType[*pgconn.PgError](err); !ok || failure.Code != lockNotAvailable {
 			return err

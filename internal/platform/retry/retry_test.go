@@ -18,12 +18,13 @@ func TestWhile(t *testing.T) {
 		fourth, want error
 		seconds      []int
 	}{
-		"a success ends it":       {Backoff{First: time.Second}, time.Hour, nil, nil, []int{0, 1, 3, 7}},
-		"another error ends it":   {Backoff{First: time.Second}, time.Hour, invalid, invalid, []int{0, 1, 3, 7}},
-		"the pauses are capped":   {Backoff{First: time.Second, Max: 3 * time.Second}, 10 * time.Second, busy, busy, []int{0, 1, 3, 6, 9}},
-		"the first one is too":    {Backoff{First: time.Minute, Max: time.Second}, time.Hour, nil, nil, []int{0, 1, 2, 3}},
-		"the series ends":         {Backoff{First: time.Second, StopAt: 4 * time.Second}, time.Hour, nil, busy, []int{0, 1, 3}},
-		"the context has expired": {Backoff{First: time.Second}, 0, nil, busy, []int{0}},
+		"a success ends it":       {Backoff{Min: time.Second}, time.Hour, nil, nil, []int{0, 1, 3, 7}},
+		"another error ends it":   {Backoff{Min: time.Second}, time.Hour, invalid, invalid, []int{0, 1, 3, 7}},
+		"the pauses are capped":   {Backoff{Min: time.Second, Max: 3 * time.Second}, 10 * time.Second, busy, busy, []int{0, 1, 3, 6, 9}},
+		"the first one is too":    {Backoff{Min: time.Minute, Max: time.Second}, time.Hour, nil, nil, []int{0, 1, 2, 3}},
+		"a factor is heeded":      {Backoff{Min: time.Second, Factor: 3}, time.Hour, nil, nil, []int{0, 1, 4, 13}},
+		"the series ends":         {Backoff{Min: time.Second, StopAt: 4 * time.Second}, time.Hour, nil, busy, []int{0, 1, 3}},
+		"the context has expired": {Backoff{Min: time.Second}, 0, nil, busy, []int{0}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -48,7 +49,7 @@ func TestWhile(t *testing.T) {
 
 func TestPausesDoNotOverflow(t *testing.T) {
 	count := 0
-	for pause := range (Backoff{First: time.Second}).Pauses() {
+	for pause := range (Backoff{Min: time.Second}).Pauses() {
 		if pause < time.Second {
 			t.Fatalf("pause %d is %s", count, pause)
 		}

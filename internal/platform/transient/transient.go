@@ -19,5 +19,5 @@ func Is(err error) bool {
 
 // Retry repeats an idempotent call while its error is transient, until the context ends.
 func Retry(ctx context.Context, call func() error) error {
-	return retry.While(ctx, retry.Backoff{First: 50 * time.Millisecond, Max: time.Second}, Is, call)
+	return retry.While(ctx, retry.Backoff{Min: 50 * time.Millisecond, Max: time.Second}, Is, call)
 }

@@ -106,7 +106,7 @@ func (st *stream) finish() {
 // retry does something until it succeeds, as the director does; a place that is well has to take it in time.
 func (st *stream) retry(what string, do func() error) {
 	within(st.scene, what, func() (err error) {
-		for range (retry.Backoff{First: 10 * time.Millisecond, Max: time.Second}).Attempts(st.scene.ctx) {
+		for range (retry.Backoff{Min: 10 * time.Millisecond, Max: time.Second}).Attempts(st.scene.ctx) {
 			if err = do(); err == nil {
 				break
 			}

@@ -21,7 +21,7 @@ const markerMessage = "reconciliation-marker"
 // heartbeat. Marker messages under varying correlation keys are faster, but reach no added partition.
 func (s *Service) CatchUp(ctx context.Context) error {
 	since, markers := s.Now(), 0
-	for range (retry.Backoff{First: 100 * time.Millisecond, Max: 5 * time.Second}).Polls(ctx) {
+	for range (retry.Backoff{Min: 100 * time.Millisecond, Max: 5 * time.Second}).Polls(ctx) {
 		partitions, err := s.Partitions(ctx)
 		if err == nil {
 			if err = s.behind(ctx, partitions, since); err == nil {

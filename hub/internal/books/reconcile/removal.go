@@ -196,7 +196,7 @@ func CarryOut(ctx context.Context, s *Service, action contract.OperatorAction) (
 	if errors.Is(err, ops.ErrNotFound) {
 		run, err = s.startWithHeldFile(ctx, request)
 	}
-	for range (retry.Backoff{First: 100 * time.Millisecond, Max: 2 * time.Second}).Attempts(ctx) {
+	for range (retry.Backoff{Min: 100 * time.Millisecond, Max: 2 * time.Second}).Attempts(ctx) {
 		if err == nil {
 			run, err = s.runs.Get(ctx, run.ID)
 		}

@@ -144,7 +144,7 @@ func (i *Identifier) validate(v *violations, field string) {
 
 // awaitLookup waits until the flow has its answer.
 func (a *API) awaitLookup(ctx context.Context, caller tenant.Tenant, id string) (contract.Result, *Problem) {
-	for range (retry.Backoff{First: 5 * time.Millisecond, Max: 500 * time.Millisecond}).Attempts(ctx) {
+	for range (retry.Backoff{Min: 5 * time.Millisecond, Max: 500 * time.Millisecond}).Attempts(ctx) {
 		view, err := a.engine.Lookup(ctx, sdk.OnceKey{Tenant: caller.ID, API: apiValidation, Key: id})
 		if err != nil && !errors.Is(err, sdk.ErrNotFound) {
 			return contract.Result{}, engineProblem(ctx, err, "")

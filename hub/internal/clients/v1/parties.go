@@ -130,7 +130,7 @@ func (h parties) atScheme(ctx context.Context, tenantID string, party contract.P
 	}
 	party.FSP = result.Institution
 	query := rand.Int64()
-	for range (retry.Backoff{First: 100 * time.Millisecond, StopAt: lookup.Timeout}).Polls(ctx) {
+	for range (retry.Backoff{Min: 100 * time.Millisecond, StopAt: lookup.Timeout}).Polls(ctx) {
 		holder, err := h.ConfirmHolder(ctx, tenantID, party, query)
 		switch {
 		case err != nil, holder.Outcome == contract.Rejected:

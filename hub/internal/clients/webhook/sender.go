@@ -12,6 +12,7 @@ import (
 
 	"github.com/payhub/payhub/internal/callback"
 	"github.com/payhub/payhub/internal/ops"
+	"github.com/payhub/payhub/internal/platform/retry"
 )
 
 const (
@@ -86,7 +87,7 @@ func (s *sender) run(ctx context.Context) {
 		if err != nil && ctx.Err() == nil {
 			failures++
 			s.Log.Warn("a webhook is behind; retrying", "webhook", s.queue.Webhook, "tenant", s.queue.Tenant, "error", err)
-			sleep(ctx, pauseBackoff.After(failures))
+			retry.Sleep(ctx, pauseBackoff.After(failures))
 			continue
 		}
 		failures = 0

@@ -16,6 +16,7 @@ import (
 	"github.com/payhub/payhub/internal/callback"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/platform/periodic"
+	"github.com/payhub/payhub/internal/platform/retry"
 )
 
 const (
@@ -75,7 +76,7 @@ func New(c Config) *Service {
 func (s *Service) Run(ctx context.Context) {
 	// A backup may have a webhook that was deleted since.
 	for restored.Check(ctx, s.Engine, time.Time{}) != nil {
-		if !sleep(ctx, syncInterval) {
+		if !retry.Sleep(ctx, syncInterval) {
 			return
 		}
 	}
@@ -199,14 +200,4 @@ func (c *Config) obstacle(w webhook) string {
 		return err.Error()
 	}
 	return ""
-}
-
-// sleep reports false if ctx ends first.
-func sleep(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-ctx.Done():
-		return false
-	case <-time.After(d):
-		return true
-	}
 }

@@ -20,7 +20,7 @@ type object = map[string]any
 // operator is the name under which the demo acts. The console offers the same one to the visitor.
 const operator = "operator"
 
-var backoff = retry.Backoff{First: 20 * time.Millisecond, Max: 500 * time.Millisecond}
+var backoff = retry.Backoff{Min: 20 * time.Millisecond, Max: 500 * time.Millisecond}
 
 // client sends requests to the demo's hub.
 type client struct {

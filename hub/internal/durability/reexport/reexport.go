@@ -147,7 +147,7 @@ func (a *Archive) Export(ctx context.Context, span Span, id string, to export.Ex
 func persist(ctx context.Context, call func() error) (err error) {
 	const maxAttempts = 12
 	attempts := 0
-	for pause := range (retry.Backoff{First: 100 * time.Millisecond, Max: 5 * time.Second}).Pauses() {
+	for pause := range (retry.Backoff{Min: 100 * time.Millisecond, Max: 5 * time.Second}).Pauses() {
 		attempts++
 		if err = call(); err == nil || attempts == maxAttempts || !retry.Sleep(ctx, pause) {
 			break

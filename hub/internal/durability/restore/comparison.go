@@ -78,7 +78,7 @@ func (c *Comparison) Await(ctx context.Context) error {
 // the wait ends [ownStoresWait] after the first leader has responded.
 func (c *Comparison) compareFirst(ctx context.Context, countPartitions func() int) {
 	var firstResponse time.Time
-	for range (retry.Backoff{First: 5 * time.Millisecond, Max: 200 * time.Millisecond}).Attempts(ctx) {
+	for range (retry.Backoff{Min: 5 * time.Millisecond, Max: 200 * time.Millisecond}).Attempts(ctx) {
 		states := c.states(ctx)
 		partitions := countPartitions()
 		if hasLeader := len(states.Silent) < partitions; hasLeader && firstResponse.IsZero() {

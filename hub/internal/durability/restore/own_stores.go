@@ -44,7 +44,7 @@ func (s Stores) AwaitOwn(ctx context.Context) error {
 	waiting, cancel := context.WithTimeout(ctx, ownStoresWait)
 	defer cancel()
 	var obstacle string
-	for range (retry.Backoff{First: 20 * time.Millisecond, Max: 200 * time.Millisecond}).Attempts(waiting) {
+	for range (retry.Backoff{Min: 20 * time.Millisecond, Max: 200 * time.Millisecond}).Attempts(waiting) {
 		states := s.States(waiting)
 		if found := otherLogs(states); len(found) > 0 {
 			return s.stopBeforeDeployment(ctx, found[0])

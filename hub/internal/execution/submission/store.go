@@ -109,7 +109,7 @@ func persist(ctx context.Context, call func() error) error {
 		transient := []codes.Code{codes.Unavailable, codes.ResourceExhausted, codes.Aborted, codes.DeadlineExceeded}
 		return slices.Contains(transient, status.Code(err))
 	}
-	return retry.While(ctx, retry.Backoff{First: 50 * time.Millisecond, StopAt: 20 * time.Second}, isTransient, call)
+	return retry.While(ctx, retry.Backoff{Min: 50 * time.Millisecond, StopAt: 20 * time.Second}, isTransient, call)
 }
 
 // membersAtOnce bounds the calls to the engine, so that single payments do not wait behind a submission.

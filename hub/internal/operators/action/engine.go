@@ -29,7 +29,7 @@ type Engine interface {
 func Poll(ctx context.Context, limit time.Duration, done func(context.Context) (bool, error)) error {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
-	for range (retry.Backoff{First: 10 * time.Millisecond, Max: 100 * time.Millisecond}).Attempts(ctx) {
+	for range (retry.Backoff{Min: 10 * time.Millisecond, Max: 100 * time.Millisecond}).Attempts(ctx) {
 		if ok, err := done(ctx); ok || err != nil {
 			return err
 		}

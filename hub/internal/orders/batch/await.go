@@ -21,7 +21,7 @@ func (p payer) await(ctx context.Context, key sdk.OnceKey, expectsPending bool) 
 		return seen, err
 	}
 	// A payment may be final or stuck before its flow ends.
-	for range (retry.Backoff{First: 20 * time.Millisecond, StopAt: 3 * time.Second}).Polls(ctx) {
+	for range (retry.Backoff{Min: 20 * time.Millisecond, StopAt: 3 * time.Second}).Polls(ctx) {
 		if seen, err = look(ctx, p.engine, key); err != nil || seen.freesSlot() {
 			return seen, err
 		}

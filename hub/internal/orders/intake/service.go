@@ -109,7 +109,7 @@ func (s *Service) start(ctx context.Context, r Request) (Accepted, error) {
 func (s *Service) create(ctx context.Context, r Request) (Accepted, error) {
 	var created bool
 	isUnavailable := func(err error) bool { return status.Code(err) == codes.Unavailable }
-	err := retry.While(ctx, retry.Backoff{First: 50 * time.Millisecond}, isUnavailable, func() (err error) {
+	err := retry.While(ctx, retry.Backoff{Min: 50 * time.Millisecond}, isUnavailable, func() (err error) {
 		created, err = StartOn(ctx, s.Engine, r)
 		return err
 	})

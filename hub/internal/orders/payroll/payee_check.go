@@ -80,7 +80,7 @@ func (r Reviewer) awaitSearch(ctx context.Context, order contract.BatchOrder) (i
 	if err != nil { // The preview must work without it, as on a full disk. The next one tries again.
 		return transient.Is(err), nil
 	}
-	for range (retry.Backoff{First: 20 * time.Millisecond, Max: searchGrace / 10}).Attempts(ctx) {
+	for range (retry.Backoff{Min: 20 * time.Millisecond, Max: searchGrace / 10}).Attempts(ctx) {
 		view, err := r.Engine.Lookup(ctx, key)
 		if isRunning = !view.Ended && !view.Stuck; err != nil || !isRunning || r.Now().Sub(view.CreatedAt) > searchGrace {
 			return isRunning, err
