@@ -78,9 +78,16 @@ func TestAnUpdateRejectsAMisspeltSetting(t *testing.T) {
 
 func TestAnInsertionChangesNothingElse(t *testing.T) {
 	for text, want := range map[string]string{
-		"a:\n  # of b\n  b: 1\nz: 2\n": "a:\n  c: true\n  # of b\n  b: 1\nz: 2\n",
-		"z: {a: 1}\na: {b: 1}\n":       "z: {a: 1}\na: {c: true, b: 1}\n",
-		"a: bare\n":                    "",
+		"a:\n  # of b\n  b: 1\nz: 2\n":                        "a:\n  c: true\n  # of b\n  b: 1\nz: 2\n",
+		"z: {a: 1}\na: {b: 1}\n":                              "z: {a: 1}\na: {c: true, b: 1}\n",
+		"a:\n  y:  'é' # y\n\n  # of b\n  b: 1\n":             "a:\n  y:  'é' # y\n\n  c: true\n  # of b\n  b: 1\n",
+		"{é: 1, a: {}}":                                       "{é: 1, a: {c: true, }}",
+		"a:\r\n  y: 1\r\n  b: 1\r\n":                          "a:\r\n  y: 1\r\n  c: true\n  b: 1\r\n",
+		"# heading\r\n# more\r\na:\r\n  # of b\r\n  b: 1\r\n": "# heading\r\n# more\r\na:\r\n  c: true\n  # of b\r\n  b: 1\r\n",
+		"z: |\n  a:\n    b: 1\na:\n  b: 1\n":                  "z: |\n  a:\n    b: 1\na:\n  c: true\n  b: 1\n",
+		"z: &z {b: 1}\na: *z\n":                               "",
+		"a: &a {b: 1}\nz: *a\n":                               "",
+		"a: bare\n":                                           "",
 	} {
 		if got, _ := insert([]byte(text), addition{path: []any{"a"}, key: "c", value: true}); string(got) != want {
 			t.Errorf("%q becomes %q, want %q", text, got, want)

@@ -1,26 +1,74 @@
 package install
 
 import (
+	"bytes"
 	"reflect"
+	"slices"
 	"strings"
 
 	"github.com/goccy/go-yaml"
+	"github.com/goccy/go-yaml/ast"
+	"github.com/goccy/go-yaml/parser"
 )
 
-// insert adds to a YAML text, and keeps every character of it. It tries each place where the addition could go, and takes the first
-// one that gives the wanted settings and changes no other. There is none if, for example, a section is an alias.
+// insert adds an entry to a YAML text. The syntax tree only locates it, because printing the tree would reformat the site's file.
+// It reports false unless the result has the entry and no other change, as when the section is an alias.
 func insert(text []byte, a addition) (edited []byte, ok bool) {
-	var wanted any
-	if yaml.Unmarshal(text, &wanted) != nil || !a.addTo(wanted) {
+	section := findSection(text, a.path)
+	value, err := jsonText(a.value)
+	if section == nil || err != nil {
 		return nil, false
 	}
-	for _, candidate := range a.candidates(string(text)) {
-		var got any
-		if yaml.Unmarshal([]byte(candidate), &got) == nil && reflect.DeepEqual(got, wanted) {
-			return []byte(candidate), true
+	edited = []byte(withEntry(string(text), section, a.key+": "+value))
+	var want, got any
+	if yaml.Unmarshal(text, &want) != nil || yaml.Unmarshal(edited, &got) != nil {
+		return nil, false
+	}
+	if settings, isSection := valueAt(want, a.path).(map[string]any); isSection {
+		settings[a.key] = a.value
+	}
+	if !reflect.DeepEqual(got, want) {
+		return nil, false
+	}
+	return edited, true
+}
+
+// findSection returns nil unless the path leads to a mapping.
+func findSection(text []byte, path []any) *ast.MappingNode {
+	query := new(yaml.PathBuilder).Root()
+	for _, step := range path {
+		if index, isIndex := step.(int); isIndex {
+			query = query.Index(uint(index))
+		} else {
+			query = query.Child(step.(string))
 		}
 	}
-	return nil, false
+	file, err := parser.ParseBytes(bytes.ReplaceAll(text, []byte("\r\n"), []byte("\n")), 0) // It miscounts lines after a comment with CRLF.
+	if err != nil {
+		return nil
+	}
+	node, _ := query.Build().FilterFile(file) // It is nil after an error.
+	section, _ := node.(*ast.MappingNode)
+	return section
+}
+
+// withEntry puts an entry first between braces. In a block it comes second, so that a tenant's id and a file's heading stay on top.
+func withEntry(text string, section *ast.MappingNode, entry string) string {
+	lines := strings.Split(text, "\n")
+	line, column, separator := section.Start.Position.Line-1, section.Start.Position.Column, ", "
+	if !section.IsFlowStyle {
+		next := section.Values[min(1, len(section.Values)-1)].Key.GetToken().Position
+		indent := strings.Repeat(" ", next.Column-1)
+		line, column, separator = next.Line-1, len(indent), "\n"+indent
+		for line > 0 && line < len(lines) && strings.HasPrefix(lines[line-1], indent+"#") { // A key keeps its comments.
+			line--
+		}
+	}
+	if line < len(lines) {
+		characters := []rune(lines[line])
+		lines[line] = string(slices.Insert(characters, min(column, len(characters)), []rune(entry+separator)...))
+	}
+	return strings.Join(lines, "\n")
 }
 
 func valueAt(tree any, path []any) any {
@@ -35,55 +83,4 @@ func valueAt(tree any, path []any) any {
 		}
 	}
 	return tree
-}
-
-// addTo makes the addition in decoded settings.
-func (a addition) addTo(tree any) bool {
-	section, ok := valueAt(tree, a.path).(map[string]any)
-	if ok {
-		section[a.key] = a.value
-	}
-	return ok
-}
-
-// candidates returns the text with the addition after each opening bracket, and before each line that is no comment, at its indentation.
-// It leaves out the places before the first mention of the addition's section.
-func (a addition) candidates(text string) (candidates []string) {
-	entry := a.key + ": " + flowText(a.value)
-	at := 0
-	for _, step := range a.path {
-		if key, isKey := step.(string); isKey {
-			at += max(0, strings.Index(text[at:], key))
-		}
-	}
-	for ; at < len(text); at++ {
-		if text[at] == '{' {
-			candidates = append(candidates, text[:at+1]+entry+", "+text[at+1:])
-		}
-		if text[at] != '\n' {
-			continue
-		}
-		// The addition goes above the comments of the next line.
-		line, _, _ := strings.Cut(text[strings.LastIndex(text[:at], "\n")+1:], "\n")
-		if strings.HasPrefix(strings.TrimSpace(line), "#") && at > len(line) {
-			continue
-		}
-		candidates = append(candidates, text[:at]+"\n"+nextIndent(text[at+1:])+entry+text[at:])
-	}
-	return candidates
-}
-
-// nextIndent returns the indentation of the first line that has a setting.
-func nextIndent(text string) string {
-	for line := range strings.Lines(text) {
-		if content := strings.TrimSpace(line); content != "" && !strings.HasPrefix(content, "#") {
-			return line[:strings.Index(line, content)]
-		}
-	}
-	return ""
-}
-
-func flowText(value any) string {
-	text, _ := jsonText(value) // It was decoded from YAML, and the result is compared with it.
-	return text
 }
