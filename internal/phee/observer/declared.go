@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/payhub/payhub/engine/enginepb"
 	"github.com/payhub/payhub/engine/record"
@@ -16,7 +17,7 @@ import (
 // Declared is what was known about the job types of a payment at its start, from data format 9 on. It is part of the terms, so a later
 // change of the settings changes no status. Any other job of such a payment may have moved money.
 type Declared struct {
-	// Jobs are the tenant's own declarations. They take precedence over the published ones.
+	// Jobs are the tenant's own declarations, and then those entries of published.yaml that Connectors does not imply.
 	Jobs []Declaration `json:"declaredJobs,omitempty"`
 	// Connectors is true if Payment Hub EE's connectors serve the flow. Their flags count then, and the variables have their forms.
 	Connectors bool `json:"connectors,omitempty"`
@@ -46,17 +47,37 @@ var stepVariables = map[Step]string{
 	StepBook: contract.VarBook, StepRelease: contract.VarRelease,
 }
 
-// Declaration states what the jobs of a type do, and which variables prove their result.
+// Declaration states what the jobs of a type do, and which variables prove their result. A type may have several, which differ only in
+// their conditions. Any one of them then proves an outcome.
 type Declaration struct {
-	Type string `json:"jobType"`
-	Step Step   `json:"jobStep"`
+	Type string `json:"jobType" yaml:"type"`
+	Step Step   `json:"jobStep" yaml:"step"`
 	// Done and Rejected are conditions that must all hold: NAME=A|B for one of some values, or NAME for any value.
-	Done     []string `json:"doneIf,omitempty"`
-	Rejected []string `json:"rejectedIf,omitempty"`
+	Done     []string `json:"doneIf,omitempty" yaml:"done"`
+	Rejected []string `json:"rejectedIf,omitempty" yaml:"rejected"`
 	// ByMessage is true if the job only sends a request, and a later message to the flow has the result.
-	ByMessage bool `json:"byMessage,omitempty"`
+	ByMessage bool `json:"byMessage,omitempty" yaml:"byMessage"`
 	// Receipt is the variable with the provider's or account system's reference.
-	Receipt string `json:"receiptIn,omitempty"`
+	Receipt string `json:"receiptIn,omitempty" yaml:"receipt"`
+}
+
+// VarConfirmation is false at the start of a paybill, and true once its provider has confirmed the payment.
+const VarConfirmation = "confirmationReceived"
+
+const varAccountID = "accountId"
+
+// paybill stands for the customer's payment, which is under way before the flow starts. No job has its type.
+var paybill = Declaration{
+	Type: "paybill-confirmation", Step: StepCollect, ByMessage: true, Done: []string{VarConfirmation + "=true"}, Receipt: "externalId",
+}
+
+// confirmed are the variables that a paybill's confirmation replaces. Only it names the account, and the account system expects the
+// provider's id as transactionId.
+var confirmed = []string{contract.VarTransactionID, contract.VarAmount, "channelRequest", varAccountID}
+
+// IsAlternativeTo reports whether two declarations differ at most in their conditions.
+func (d Declaration) IsAlternativeTo(other Declaration) bool {
+	return d.Type == other.Type && d.Step == other.Step && d.ByMessage == other.ByMessage && d.Receipt == other.Receipt
 }
 
 var conditionForm = regexp.MustCompile(`^[A-Za-z][\w-]*(=[^|=]+(\|[^|=]+)*)?$`)
@@ -93,10 +114,13 @@ func (d Declaration) Check() error {
 
 // IsReserved reports whether the hub or its workers rely on a variable. Go's JSON decoder ignores the case of a name.
 func IsReserved(variable string) bool {
-	rules := Terms{}.Journal().Rules
-	isSame := func(name string) bool { return strings.EqualFold(name, variable) }
-	return slices.ContainsFunc(slices.Concat(rules.Protected, rules.Constant), isSame)
+	return slices.ContainsFunc(reservedVariables(), func(name string) bool { return strings.EqualFold(name, variable) })
 }
+
+var reservedVariables = sync.OnceValue(func() []string {
+	rules := Terms{}.Journal().Rules
+	return slices.Concat(rules.Protected, rules.Constant)
+})
 
 // variables returns the names that a declaration reads.
 func (d Declaration) variables() (names []string) {
@@ -108,7 +132,7 @@ func (d Declaration) variables() (names []string) {
 	return names
 }
 
-// declarations returns those that apply to a payment, in the order of their precedence.
+// declarations returns those that apply to a payment.
 func (t Terms) declarations() []Declaration {
 	if t.Declared == nil {
 		return nil
@@ -118,21 +142,14 @@ func (t Terms) declarations() []Declaration {
 		all = append(all, paybill)
 	}
 	if t.Declared.Connectors {
-		for _, d := range published {
-			d.Type = strings.Replace(d.Type, anyTenant, t.Owner(), 1)
-			all = append(all, d)
-		}
+		return appendMissing(all, published().implied, t.Owner())
 	}
 	return all
 }
 
-func (t Terms) declaration(jobType string) (d Declaration, found bool) {
-	for _, d := range t.declarations() {
-		if d.Type == jobType {
-			return d, true
-		}
-	}
-	return d, false
+// entriesOf returns the declarations of a job type.
+func (t Terms) entriesOf(jobType string) []Declaration {
+	return slices.DeleteFunc(t.declarations(), func(d Declaration) bool { return d.Type != jobType })
 }
 
 // isKnown reports whether the hub knows what a job type does. Payments without declarations were judged by prefixes.
@@ -140,10 +157,10 @@ func (t Terms) isKnown(jobType string) bool {
 	if t.Declared == nil {
 		return knownJob(jobType)
 	}
-	if _, found := t.declaration(jobType); found || isHubJob(jobType) {
+	if len(t.entriesOf(jobType)) > 0 || isHubJob(jobType) {
 		return true
 	}
-	return slices.ContainsFunc(publishedHarmless, func(name string) bool {
+	return slices.ContainsFunc(published().harmless, func(name string) bool {
 		prefix, isOfTenant := strings.CutSuffix(name, anyTenant)
 		return jobType == name || isOfTenant && (jobType == prefix+t.Tenant || jobType == prefix+t.PayeeTenant)
 	})

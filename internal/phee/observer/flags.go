@@ -17,6 +17,9 @@ const SourceConnector = "connector"
 // hooksProcess runs a payment's hooks. Binding a process as a hook declares that it only checks or prices the payment.
 const hooksProcess = "payment-hooks"
 
+// jobGivesUp is the job by which a published flow reports that it has stopped waiting for the scheme.
+const jobGivesUp = "send-unknown-to-channel"
+
 // FlaggedJob is a declared money job of a payment.
 type FlaggedJob struct {
 	Type string `json:"type"`
@@ -77,15 +80,16 @@ func (p *Payment) applyFlaggedResult(e sdk.JournalEntry) {
 	if job == nil {
 		return
 	}
-	d, _ := p.Terms.declaration(job.Type)
-	if d.ByMessage {
-		p.Awaited = d.Type
+	entries := p.Terms.entriesOf(job.Type)
+	byMessage := entries[0].ByMessage
+	if byMessage {
+		p.Awaited = job.Type
 	}
 	var returned map[string]json.RawMessage
 	decode(e.Variables, &returned)
 	job.Values = nil
 	// Connectors return every variable that they were given, so a receipt in the result of a mere request may be an old one.
-	p.readFlags(job, d, returned, !d.ByMessage)
+	p.readFlags(job, entries, returned, !byMessage)
 	job.keepOnlyFlags()
 }
 
@@ -96,8 +100,7 @@ func (p *Payment) applyFlaggedVariables(set map[string]json.RawMessage) {
 		p.applyConfirmation(set)
 	}
 	if job := p.flagged(p.Awaited); job != nil {
-		d, _ := p.Terms.declaration(job.Type)
-		p.readFlags(job, d, set, true)
+		p.readFlags(job, p.Terms.entriesOf(job.Type), set, true)
 	}
 }
 
@@ -116,24 +119,28 @@ func (p *Payment) applyConfirmation(set map[string]json.RawMessage) {
 }
 
 // readFlags gives a job the outcome that its variables prove. Done is final, and only another flag ends a rejection.
-func (p *Payment) readFlags(job *FlaggedJob, d Declaration, variables map[string]json.RawMessage, mayBeDone bool) {
+func (p *Payment) readFlags(job *FlaggedJob, entries []Declaration, variables map[string]json.RawMessage, mayBeDone bool) {
 	if job.Outcome == contract.Done {
 		return
 	}
 	values, changesFlag := map[string]string{}, false
 	maps.Copy(values, job.Values)
-	for _, name := range d.variables() {
-		if value := textOf(variables[name]); variables[name] != nil {
-			changesFlag = changesFlag || isFlag(value) && value != values[name]
-			values[name] = value
+	isDone, isRejected := false, false
+	for _, entry := range entries {
+		for _, name := range entry.variables() {
+			if value := textOf(variables[name]); variables[name] != nil {
+				changesFlag = changesFlag || isFlag(value) && value != values[name]
+				values[name] = value
+			}
 		}
+		isDone, isRejected = isDone || allHold(entry.Done, values), isRejected || allHold(entry.Rejected, values)
 	}
 	job.Values = values
-	switch {
-	case mayBeDone && allHold(d.Done, values):
+	switch d := entries[0]; {
+	case mayBeDone && isDone:
 		job.Outcome = contract.Done
 		p.report(d, contract.Result{Outcome: contract.Done, Reference: values[d.Receipt]})
-	case allHold(d.Rejected, values):
+	case isRejected:
 		job.Outcome = contract.Rejected
 		reason := "the job " + d.Type + " was rejected"
 		if code := values[varErrorCode]; code != "" {

@@ -1,7 +1,9 @@
 package observer
 
 import (
+	"crypto/sha256"
 	"encoding/json"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -27,6 +29,8 @@ const (
 	released    = `JOB release-block; RESULT release-block {"transferReleaseFailed":false}; `
 	ended       = `END COMPLETED; `
 	cancelled   = `END TERMINATED; `
+
+	holdTimedOut = `JOB block-funds; RESULT block-funds {"transferPrepareFailed":true,"transferCreateFailed":true,"errorCode":null}; `
 )
 
 var wallet = Declaration{Type: "wallet", Step: StepCollect, ByMessage: true, Done: []string{"paid=true"}, Rejected: []string{"paid=false"}}
@@ -34,7 +38,16 @@ var wallet = Declaration{Type: "wallet", Step: StepCollect, ByMessage: true, Don
 // foldScript stores the payment as JSON after each entry, as the operations store does.
 func foldScript(t *testing.T, declared *Declared, script string) *Payment {
 	t.Helper()
-	terms, _ := json.Marshal(Terms{Tenant: "green", Amount: contract.Amount{Value: "10", Currency: "KES"}, Declared: declared})
+	return foldFrom(t, termsWith(declared).Journal().Variables, script)
+}
+
+func termsWith(declared *Declared) Terms {
+	return Terms{Tenant: "green", Amount: contract.Amount{Value: "10", Currency: "KES"}, Declared: declared}
+}
+
+func foldFrom(t *testing.T, first any, script string) *Payment {
+	t.Helper()
+	terms, _ := json.Marshal(first)
 	p := &Payment{}
 	p.Apply(sdk.JournalEntry{Sequence: 1, Kind: record.JournalClient, Name: entryTerms, Variables: terms})
 	for line := range strings.SplitSeq(strings.TrimSuffix(script, "; "), "; ") {
@@ -99,7 +112,11 @@ func TestFlagsOfACollection(t *testing.T) {
 func TestFlagsOfATransfer(t *testing.T) {
 	const committed = `SET - {"transferState":"COMMITTED","transferFailed":false}; `
 	expectStates(t, &Declared{Connectors: true}, [][2]string{
-		{"ABORTED", `JOB block-funds; RESULT block-funds {"transferPrepareFailed":true}; ` + ended},
+		{"ABORTED", `JOB block-funds; RESULT block-funds {"transferPrepareFailed":true,"errorCode":"PayerNotFound"}; ` + ended},
+		{"ABORTED", `JOB block-funds; RESULT block-funds {"transferPrepareFailed":true,"errorCode":"4001"}; ` + ended},
+		{"ABORTED", holdTimedOut + released + ended},
+		{"ABORTED", holdTimedOut + ended + `CLIENT decision {"decision":"rejected"}`},
+		{"IN_DOUBT", sent + `SET - {"transferState":"RESERVED","transferFailed":false}; ` + released + ended},
 		{"RESERVED", sent},
 		{"RESERVED", sent + committed},
 		{"COMMITTED", sent + committed + booked},
@@ -111,6 +128,37 @@ func TestFlagsOfATransfer(t *testing.T) {
 	})
 	if foldScript(t, &Declared{Connectors: true}, held+cancelled).HoldOpen() {
 		t.Error("the hub would check a connector's hold at its own account system")
+	}
+}
+
+// The scripts are what openMF's connectors send. Data format 9 began with the earlier states, and its payments keep them.
+func TestTheCorrectedTableAppliesOnlyToNewPayments(t *testing.T) {
+	const polled = `TASK get-transaction-status; SET - {"transferResponse-CREATE":"{}"}; TASK delete-workflow-instancekey; `
+	const aborted = `SET - {"transferState":"ABORTED","transferFailed":false}; `
+	for name, c := range map[string]struct{ script, stored, current string }{
+		"a poll finds a collection paid": {prompted + polled + deposited + ended, "IN_DOUBT", "COMMITTED"},
+		"the hold gets a 504":            {holdTimedOut + "TASK send-error-to-channel; " + ended, "ABORTED", "IN_DOUBT"},
+		"the switch reports ABORTED":     {sent + aborted + released + "TASK send-error-to-channel; " + ended, "IN_DOUBT", "ABORTED"},
+		"a second prompt is only sent": {
+			`JOB init-transfer; RESULT init-transfer {"transactionFailed":true,"transferResponse-CREATE":"{}"}; ` +
+				`SET - {"transactionFailed":true,"transferResponse-CREATE":"{}"}; ` +
+				`RESULT init-transfer {"transactionFailed":false,"transferResponse-CREATE":"{}"}; SET - {"transactionFailed":false}; ` +
+				deposited + ended, "IN_DOUBT", "IN_DOUBT",
+		},
+	} {
+		declared := &Declared{Connectors: true}
+		stored, current := foldFrom(t, termsWith(declared), c.script).Status(), foldScript(t, declared, c.script).Status()
+		if string(stored.State) != c.stored || string(current.State) != c.current {
+			t.Errorf("%s: a stored payment is %+v, and a new one %+v", name, stored, current)
+		}
+	}
+}
+
+// The checksum is that of the table with which data format 9 was released.
+func TestTheImpliedEntriesNeverChange(t *testing.T) {
+	text, _ := json.Marshal([]any{published().implied, slices.Sorted(slices.Values(published().harmless))})
+	if sum := fmt.Sprintf("%x", sha256.Sum256(text)); sum != "e011b4ddff677d3932b0fb64aec081a7850d43d0d7054087963ce17aec570fe7" {
+		t.Errorf("stored payments may change their status: mark the entry as the head of published.yaml says (%s)", sum)
 	}
 }
 
@@ -154,7 +202,7 @@ func TestDeclarationsAreReadableInAMaskedExport(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	text, _ := json.Marshal(Declared{Jobs: append(slices.Clone(published[1:]), wallet)})
+	text, _ := json.Marshal(Declared{Jobs: append(slices.Concat(published().implied, published().recorded), wallet)})
 	if got := string(masker.JSON(text)); got != string(text) {
 		t.Errorf("a reader of the export gets %s", got)
 	}
@@ -175,7 +223,7 @@ func TestInvalidDeclarations(t *testing.T) {
 			t.Errorf("%+v: %v, want %q", d, err, want)
 		}
 	}
-	for _, d := range published {
+	for _, d := range slices.Concat(published().implied, published().recorded) {
 		if err := d.Check(); err != nil {
 			t.Errorf("%s: %v", d.Type, err)
 		}

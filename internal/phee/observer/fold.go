@@ -202,8 +202,8 @@ func (p *Payment) applyJob(e sdk.JournalEntry) {
 		p.Opaque = true
 		return
 	}
-	if d, isDeclared := p.Terms.declaration(e.Name); isDeclared {
-		p.beginFlagged(d)
+	if entries := p.Terms.entriesOf(e.Name); len(entries) > 0 {
+		p.beginFlagged(entries[0])
 		return
 	}
 	var input contract.Request[Intent]

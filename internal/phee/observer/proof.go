@@ -29,7 +29,7 @@ var harmlessJobs = slices.Concat(hubsHarmlessJobs, []string{
 // knownJob reports whether a job type pays no payee, or pays at a place that the hub can query.
 func knownJob(jobType string) bool {
 	matches := func(prefix string) bool { return strings.HasPrefix(jobType, prefix) }
-	return slices.ContainsFunc(harmlessJobs, matches) || slices.ContainsFunc(externalMoneyJobs, matches)
+	return slices.ContainsFunc(harmlessJobs, matches) || isExternalMoneyJob(jobType)
 }
 
 // UnknownPayout is the type of a job that may have paid the payee at a place that the hub cannot query, while the hold is open. It is

@@ -103,7 +103,7 @@ func (t Terms) Journal() *sdk.Journal {
 	// The second group carries requests and results through money jobs and resolve-outcome.
 	rules.Protected = append(append([]string(nil), steps...), contract.VarRequest, contract.VarResult, contract.VarTenantArg, contract.VarOperation,
 		contract.VarKey, contract.VarOperator, "exchange", "terms", "externalAccountId", contract.VarHookRun, contract.VarHookOutput)
-	if t.Declared != nil {
+	if t = t.withCurrentTable(); t.Declared != nil {
 		t.addDeclared(rules)
 	}
 	return &sdk.Journal{Name: entryTerms, Variables: t, Rules: rules}
@@ -134,6 +134,10 @@ var externalMoneyJobs = []string{
 	contract.JobTransferPrepare, contract.JobTransferAnswer, contract.JobWalletTransfer, contract.JobCollect,
 	"block-funds", "book-funds", "send-transfer-request", "payee-commit", "payee-deposit", "payee-loan", "transfer-settlement", "transfer-clearing",
 	"initiateTransfer", "initiateIntTransfer", "initiatePayeeDeposit", "init-transfer", "mockPayerBlock", "mockBook", "mockInitiate",
+}
+
+func isExternalMoneyJob(jobType string) bool {
+	return slices.ContainsFunc(externalMoneyJobs, func(prefix string) bool { return strings.HasPrefix(jobType, prefix) })
 }
 
 // sendingJobs are those among them that hold a payer's money, send it to a scheme or provider, or prompt a payer.

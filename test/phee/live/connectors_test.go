@@ -231,6 +231,20 @@ func TestAPollFindsTheCollectionWhoseCallbackIsLost(t *testing.T) {
 	})
 }
 
+func TestAPollOfOpenMFsConnectorHasNoReceipt(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		s := startSite(t, "init-transfer", keepsConnectors)
+		s.prompt()
+		s.poll(1, nil)
+		s.poll(2, variables{
+			"transactionFailed": false, "transferCreateFailed": false, "mpesaTransactionId": "ws_CO_1", "getTransactionStatusHttpCode": 200,
+			"transferResponse-CREATE": `{"completedTimestamp":"2030-01-31T10:00:00"}`,
+		})
+		s.work(settlementJob, variables{"transferSettlementFailed": false})
+		s.ends(contract.Committed)
+	})
+}
+
 func TestFailedCollectionsOfASitesConnectors(t *testing.T) {
 	hubtest.Run(t, "declined", func(t *testing.T) {
 		s := startSite(t, "init-transfer", keepsConnectors)
