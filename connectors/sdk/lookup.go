@@ -2,6 +2,7 @@ package sdk
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"time"
@@ -69,6 +70,17 @@ func (c *Client) KeyOwners(ctx context.Context, tenants []string, api, key strin
 		return nil, engineError(err)
 	}
 	return response.GetTenantIds(), nil
+}
+
+// KeysOfAPI returns, by tenant, the keys with which instances were created in an API that has few. It fails while the gateway or the
+// leader of a partition is of an earlier release.
+func KeysOfAPI(ctx context.Context, c *Client, api string) (keys map[string][]string, _ error) {
+	response, err := c.engine.Lookup(ctx, byKey(OnceKey{API: api}))
+	if err != nil {
+		return nil, engineError(err)
+	}
+	err = json.Unmarshal([]byte(response.GetVariables()), &keys)
+	return keys, err
 }
 
 func (c *Client) lookup(ctx context.Context, request *enginepb.LookupRequest) (InstanceView, error) {

@@ -102,6 +102,12 @@ func askMachine(m partition.Machine, name string, body []byte) ([]byte, error) {
 	if m, ok := m.(jobCatalog); ok && name == queryJobTypes {
 		return readJobTypes(m)
 	}
+	if m, ok := m.(taskCatalog); ok && name == queryTaskJob {
+		return readTaskJob(m, body)
+	}
+	if m, ok := m.(keyCatalog); ok && name == queryKeysOfAPI {
+		return readKeysOfAPI(m, string(body))
+	}
 	return nil, fmt.Errorf("cluster: a partition does not know the query %q: the calling node may have a newer version", name)
 }
 

@@ -3,6 +3,7 @@ package core
 import (
 	"slices"
 
+	"github.com/payhub/payhub/engine/internal/process"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/engine/state"
 )
@@ -29,6 +30,21 @@ func (c *Core) Leased(jobKey int64) bool {
 
 // JobTypesInUse is [state.View.JobTypesInUse]. It changes no decision.
 func (c *Core) JobTypesInUse() ([]string, error) { return c.step.View.JobTypesInUse() }
+
+// JobOfTask returns the key of the job that an element instance waits for, or 0 unless a worker of some job types may touch it.
+func (c *Core) JobOfTask(element int64, jobTypes string) int64 {
+	e := c.view.ElementInstance(element)
+	if e == nil {
+		return 0
+	}
+	if job := c.view.Job(e.JobKey); job == nil || job.ListenerEvent != "" || !process.MayTouch(jobTypes, job.Type) {
+		return 0
+	}
+	return e.JobKey
+}
+
+// KeysOfAPI is [state.View.KeysOfAPI].
+func (c *Core) KeysOfAPI(api string) (map[string][]string, error) { return c.view.KeysOfAPI(api) }
 
 // Configuration is the cluster's configuration as partition 1 keeps it; version 0 and nil while
 // there is none, and at every other partition.

@@ -11,6 +11,7 @@ type jobTypesKey struct{}
 
 // WithJobTypes limits the job commands of a call to some job types, where a trailing * makes a prefix. A job of another type is
 // reported as not found. Without patterns there is no limit. The first pattern that matches decides, and a leading ! denies.
+// SetVariables then reaches only the task of such a job.
 func WithJobTypes(ctx context.Context, patterns []string) context.Context {
 	if len(patterns) == 0 {
 		return ctx

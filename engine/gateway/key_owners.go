@@ -2,17 +2,31 @@ package gateway
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"strings"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"github.com/payhub/payhub/engine/cluster"
 	"github.com/payhub/payhub/engine/enginepb"
 )
 
 // mostKeyOwners bounds how long a search keeps a partition from its commands.
 const mostKeyOwners = 10_000
+
+// keysOfAPI serves the lookup of a key that names only its API. The response's variables have each tenant's keys in that API.
+func (s *Server) keysOfAPI(ctx context.Context, api string) (*enginepb.LookupResponse, error) {
+	ctx, cancel := context.WithTimeout(ctx, s.config.RequestTimeout)
+	defer cancel()
+	byTenant, err := cluster.KeysOfAPI(ctx, s.router, api)
+	if err != nil {
+		return nil, technical(err)
+	}
+	text, _ := json.Marshal(byTenant) // strings only
+	return &enginepb.LookupResponse{Variables: string(text)}, nil
+}
 
 // keyOwners reads each partition once for all tenants whose key has its home there.
 func (s *Server) keyOwners(ctx context.Context, search *enginepb.KeyOwners) (*enginepb.LookupResponse, error) {

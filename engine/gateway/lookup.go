@@ -18,6 +18,9 @@ func (s *Server) Lookup(ctx context.Context, request *enginepb.LookupRequest) (*
 	if search := request.GetKeyOwners(); search != nil {
 		return s.keyOwners(ctx, search)
 	}
+	if key := request.GetIdempotencyKey(); key.GetApi() != "" && key.GetTenantId()+key.GetKey() == "" {
+		return s.keysOfAPI(ctx, key.GetApi())
+	}
 	partition, what, err := s.lookupRequest(request)
 	if err != nil {
 		return nil, err

@@ -43,7 +43,11 @@ func startSite(t *testing.T, flags ...string) *hub {
 
 // attach runs a sidecar with a new key, and returns a client of it that has no credential.
 func (h *hub) attach(name string, rights ...string) *sdk.Client {
-	environ := []string{"PAYHUB_TOKEN=" + h.apikey(append([]string{"create", name, "--role", "worker"}, rights...)...)}
+	return h.runSidecar(h.apikey(append([]string{"create", name, "--role", "worker"}, rights...)...))
+}
+
+func (h *hub) runSidecar(key string) *sdk.Client {
+	environ := []string{"PAYHUB_TOKEN=" + key}
 	address := hubtest.FreeAddress(h.t)
 	ctx, stop := context.WithCancel(context.Background())
 	var log logBuffer
@@ -178,6 +182,40 @@ func TestTheFlagsOfAChannelsOwnStartGiveItsStatus(t *testing.T) {
 				work(deposit, c.deposited)
 			}
 			h.awaitListed(c.id, c.want)
+		}
+	})
+}
+
+// polledCollection credits the payer's account unless its poll has reported a failure.
+const polledCollection = `<definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL" xmlns:z="http://camunda.org/schema/zeebe/1.0"
+targetNamespace="t"><process id="` + siteFlow + `" isExecutable="true"><startEvent id="s"/><sequenceFlow id="a" sourceRef="s" targetRef="poll"/>
+<serviceTask id="poll"><extensionElements><z:taskDefinition type="site-poll"/></extensionElements></serviceTask>
+<sequenceFlow id="b" sourceRef="poll" targetRef="paid"/><exclusiveGateway id="paid" default="d"/><endEvent id="end"/>
+<sequenceFlow id="c" sourceRef="paid" targetRef="end"><conditionExpression>=transactionFailed = true</conditionExpression></sequenceFlow>
+<sequenceFlow id="d" sourceRef="paid" targetRef="credit"/>
+<serviceTask id="credit"><extensionElements><z:taskDefinition type="site-credit"/></extensionElements></serviceTask></process></definitions>`
+
+func TestVariablesThatASidecarHasAcknowledgedAreStored(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		const tenants = `[{id: greenbank, flows: {collection: "{scheme}_flow_{ams}-{dfspid}"}, paymentHubEE: {enabled: true}}, bluebank, redbank]`
+		h, ctx := startWith(t, newProvider(t), "--hub.tenants", tenants), t.Context()
+		h.deploy("collection.bpmn", polledCollection)
+		key := h.apikey("create", "wallet", "--role", "worker", "--job-type", "site-poll", "--process", siteFlow)
+		first := h.runSidecar(key)
+		for id, afterwards := range map[string]func() *sdk.Client{
+			"restart":   func() *sdk.Client { return h.runSidecar(key) },
+			"lease-end": func() *sdk.Client { time.Sleep(2 * time.Minute); return first },
+		} {
+			started, err := first.Create(ctx, siteFlow, collection(id, ""))
+			h.must(err)
+			job, err := activateOne(ctx, first, "site-poll")
+			h.must(err)
+			declined := &pb.SetVariablesRequest{ElementInstanceKey: job.ElementInstanceKey, Variables: `{"transactionFailed":true}`}
+			h.must(failure(first.Gateway().SetVariables(ctx, declined)))
+			h.must(failure(afterwards().Gateway().CompleteJob(ctx, &pb.CompleteJobRequest{JobKey: job.Key})))
+			if view, err := h.dial(sdk.WithToken(h.idp.Token("hub"))).LookupInstance(ctx, started.Key); !view.Completed {
+				t.Errorf("%s: the declined collection waits for its credit: %s, %v", id, view.Variables, err)
+			}
 		}
 	})
 }

@@ -11,16 +11,15 @@ import (
 // commandedJob returns the job that a worker's command is for, or nil.
 func commandedJob(s *step.Step, command *record.Record) *state.Job {
 	job := s.View.Job(command.Key)
-	if job == nil || !mayTouch(command, job.Type) {
+	if job == nil || !MayTouch(command.Value.(*record.Job).Type, job.Type) {
 		return nil
 	}
 	return job
 }
 
-// mayTouch reports whether the worker that sent a command may touch jobs of a type. The command's Type, if it has one, lists patterns,
-// one a line. The first one that matches decides. A trailing * makes a prefix, and a leading ! denies.
-func mayTouch(command *record.Record, jobType string) bool {
-	patterns := command.Value.(*record.Job).Type
+// MayTouch reports whether the worker that sent a command may touch jobs of a type. patterns is the command's Type: empty, or one pattern
+// a line. The first one that matches decides. A trailing * makes a prefix, and a leading ! denies.
+func MayTouch(patterns, jobType string) bool {
 	if patterns == "" {
 		return true
 	}

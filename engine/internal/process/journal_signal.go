@@ -44,7 +44,7 @@ func keepLateReport(s *step.Step, command *record.Record) {
 	if !reported {
 		return
 	}
-	if !mayTouch(command, step.ReportedJobType(s, report.Value)) {
+	if !MayTouch(command.Value.(*record.Job).Type, step.ReportedJobType(s, report.Value)) {
 		return
 	}
 	if j := step.ReportLate(s, command.Key, report.Value); j != nil {

@@ -7,23 +7,28 @@ import (
 )
 
 // variableDocumentUpdate sets variables from outside: on the scope itself, or each where the
-// nearest scope has it.
+// nearest scope has it. A limited worker's command has the key of its job, and the scope must be that job's task.
 func variableDocumentUpdate(s *step.Step, command *record.Record) {
 	v := *command.Value.(*record.VariableDocument)
 	e := s.View.ElementInstance(v.ScopeKey)
+	byWorker := command.Key > 0 && command.Key != v.ScopeKey
 	// A user task stays terminating while a canceling listener has an incident, which may need a variable.
-	if e == nil || e.Terminating() && (e.UserTaskKey == 0 || e.JobKey != 0) {
+	if e == nil || byWorker && e.JobKey != command.Key || e.Terminating() && (e.UserTaskKey == 0 || e.JobKey != 0) {
 		s.Reject(command, record.NotFound, "Expected to update variables for element with key '%d', but no such element was found", v.ScopeKey)
 		return
 	}
-	if rejectProtected(s, command, e.ProcessInstanceKey, v.Variables) {
+	definition, at := s.View.Element(e)
+	reject := rejectProtected
+	if byWorker && len(at.Outputs) == 0 { // The job's completion could set the same variables.
+		reject = rejectConstant
+	}
+	if reject(s, command, e.ProcessInstanceKey, v.Variables) {
 		return
 	}
 	if e.UserTaskKey != 0 && !e.Terminating() {
 		updateTaskVariables(s, command, e)
 		return
 	}
-	definition, at := s.View.Element(e)
 	value := element.Value(definition, at, e)
 	if v.Local {
 		element.SetLocal(s, value, e.Key, v.Variables)

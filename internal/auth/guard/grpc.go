@@ -70,7 +70,17 @@ func (g *Guard) Unary(ctx context.Context, request any, info *grpc.UnaryServerIn
 	if err != nil {
 		return nil, err
 	}
+	if info.FullMethod == gatewaypb.Gateway_SetVariables_FullMethodName && isThroughSidecar(ctx) {
+		return g.call(ctx, subject, setTaskVariables, request, handler)
+	}
 	return g.call(ctx, subject, info.FullMethod, request, handler)
+}
+
+// setTaskVariables names a sidecar's SetVariables. It is limited to the tasks of the worker's job types, like the completion of a job.
+const setTaskVariables = gatewaypb.Gateway_SetVariables_FullMethodName + " on a task"
+
+func isThroughSidecar(ctx context.Context) bool {
+	return len(metadata.ValueFromIncomingContext(ctx, auth.LimitedKey)) > 0
 }
 
 // Stream is the stream interceptor of ServerOptions.
@@ -143,7 +153,7 @@ func (g *Guard) admit(ctx context.Context, method string) (*auth.Subject, error)
 // authorize applies the rule of an RPC to a request.
 func (g *Guard) authorize(ctx context.Context, s *auth.Subject, method string, request any) error {
 	err := check(s, method, request)
-	if len(metadata.ValueFromIncomingContext(ctx, auth.LimitedKey)) > 0 && !s.IsLimitedWorker() {
+	if isThroughSidecar(ctx) && !s.IsLimitedWorker() {
 		err = fmt.Errorf("%q is too wide for a sidecar, which needs the role worker alone, limited to some job types", s.Name)
 	}
 	if err == nil && mustNameMoneyJobs(s) {
@@ -204,8 +214,11 @@ func ruleFor(method string, request any) (auth.Rule, bool) {
 }
 
 func ruleOf(method string) (auth.Rule, bool) {
-	if method == activateAdHoc {
+	switch method {
+	case activateAdHoc:
 		return auth.Rule{Action: auth.Modify}, true
+	case setTaskVariables:
+		method = gatewaypb.Gateway_CompleteJob_FullMethodName
 	}
 	rule, ok := auth.RPCRules[method]
 	return rule, ok

@@ -13,6 +13,9 @@ import (
 )
 
 // activeJobs are the jobs that the connector works on, each until its report or its timeout. It is safe for concurrent use.
+//
+// A completion repeats the variables that were set on its task, because the hub reads a job's flags from its result. The flow has them
+// anyway, so a job that is missing here can only leave its payment in doubt.
 type activeJobs struct {
 	mu               sync.Mutex
 	byKey, byElement map[int64]*activeJob
@@ -59,11 +62,9 @@ func (a *activeJobs) set(element int64, variables string) error {
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	job := a.byElement[element]
-	if job == nil {
-		return status.Error(codes.PermissionDenied, "a connector can set variables only on the task of a job that it is working on")
+	if job := a.byElement[element]; job != nil {
+		maps.Copy(job.variables, given)
 	}
-	maps.Copy(job.variables, given)
 	return nil
 }
 

@@ -113,13 +113,16 @@ func (r *relay) ActivateJobs(request *pb.ActivateJobsRequest, connector grpc.Ser
 	return err
 }
 
-// SetVariables keeps the variables for the completion of the connector's job. The hub's own call could change any instance, so a limited
-// worker may not use it.
-func (r *relay) SetVariables(_ context.Context, request *pb.SetVariablesRequest) (*pb.SetVariablesResponse, error) {
+// SetVariables responds once the hub has stored the variables. The hub accepts them only on a task of the connector's job types.
+func (r *relay) SetVariables(ctx context.Context, request *pb.SetVariablesRequest) (*pb.SetVariablesResponse, error) {
 	if request.GetLocal() {
 		return nil, status.Error(codes.PermissionDenied, "a connector cannot set local variables through the sidecar")
 	}
-	return &pb.SetVariablesResponse{}, r.jobs.set(request.GetElementInstanceKey(), request.GetVariables())
+	response, err := r.hub.SetVariables(limited(ctx), request)
+	if err != nil {
+		return nil, err
+	}
+	return response, r.jobs.set(request.GetElementInstanceKey(), request.GetVariables())
 }
 
 // CompleteJob implements gatewaypb.GatewayServer.
