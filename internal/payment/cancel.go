@@ -1,6 +1,8 @@
 package payment
 
-import "slices"
+import (
+	"slices"
+)
 
 // SignalCancellation is the name of the signal by which a caller cancels its payment.
 const SignalCancellation = "cancellation"
@@ -10,7 +12,7 @@ const EntryUnwanted = "unwanted"
 
 // FailedAtRail reports whether an operation at a rail has failed.
 func FailedAtRail(p *Payment) bool {
-	return slices.ContainsFunc(p.Operations, func(o *Operation) bool { return o.failed() && p.PlaceOf(o).OnRail() })
+	return slices.ContainsFunc(p.Admitted(), func(o *Operation) bool { return o.failed() && p.PlaceOf(o).OnRail() })
 }
 
 // isCancellable reports whether nothing was sent that could pay the payee or collect from a rail. A hold does not count, because it

@@ -1,6 +1,8 @@
 package payment
 
-import "github.com/payhub/payhub/flows/contract"
+import (
+	"github.com/payhub/payhub/flows/contract"
+)
 
 // A flow without legs moves the money itself. Package journal translates its payment into legs and operations, and adds an [Inferred].
 // This file has every result of the model that differs for such a payment, so that callers need no test of their own.
@@ -20,9 +22,9 @@ type Inferred struct {
 	Prompt *contract.PasswordQuestion `json:"-"`
 }
 
-// NewRequest returns a request to pay or a refund that has no transfer. It has neither legs nor operations.
-func NewRequest(terms Terms, history History, status contract.Status, stage RequestStage) *Payment {
-	return &Payment{Terms: terms, History: history, Inferred: &Inferred{Status: status, Request: stage}}
+// NewRequest returns a request to pay or a refund that has no transfer. It has neither legs nor operations. prompt may be nil.
+func NewRequest(terms Terms, history History, status contract.Status, stage RequestStage, prompt *contract.PasswordQuestion) *Payment {
+	return &Payment{Terms: terms, History: history, Inferred: &Inferred{Status: status, Request: stage, Prompt: prompt}}
 }
 
 // StageOf returns the stage of a request, and 0 for a payment that moves money itself.
@@ -136,3 +138,7 @@ func IsReplaceable(p *Payment) bool {
 	}
 	return isProvenVoid(p)
 }
+
+// Closed reports whether the settlement would have nothing to do if the flow ended now.
+// Nothing proves that of a flow without legs.
+func (p *Payment) Closed() bool { return p.Inferred == nil && p.isClosed(false) }

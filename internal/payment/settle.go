@@ -47,9 +47,6 @@ func isUnreportedRefund(p *Payment) bool {
 	return p.Terms.Evidence.RefundedTransfer != "" && !p.Remainder.RefundReported && p.finalState() == contract.Committed
 }
 
-// Closed reports whether the settlement would have nothing to do if the flow ended now.
-func (p *Payment) Closed() bool { return p.isClosed(false) }
-
 // IsPosted is [Payment.Closed], apart from the collection of a receivable, which changes none of the payment's postings.
 func (p *Payment) IsPosted() bool { return p.isClosed(true) }
 

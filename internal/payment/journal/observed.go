@@ -2,6 +2,7 @@ package journal
 
 import (
 	"context"
+	"encoding/json"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
@@ -34,6 +35,10 @@ func loadObserved(ctx context.Context, engine Engine, tenant, transactionID stri
 		observed.LateCharge = now.Charge
 	}
 	p := Translate(observed, now.Status)
+	variables := struct { // Its journal has no instruction, so an order of /v1 keeps that in a variable.
+		Instruction *payment.Instruction `json:"paymentInstruction"`
+	}{&p.Terms.Instruction}
+	_ = json.Unmarshal(view.Variables, &variables) // A tenant's flow may use the name for something else.
 	p.History.AcceptedAt = view.CreatedAt.UnixMilli()
 	if view.Ended && now.State.Final() {
 		p.History.Final, p.History.ChangedAt = now.State, view.EndedAt.UnixMilli()

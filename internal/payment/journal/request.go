@@ -75,6 +75,8 @@ type Request struct {
 	// History has the length of the journal, and the times of its first entry and its latest result.
 	History payment.History `json:"history"`
 	Ended   bool            `json:"ended,omitempty"`
+	// Prompt is the one-time password that the request waits for. It is in other instances, so the reader sets it.
+	Prompt *contract.PasswordQuestion `json:"-"`
 }
 
 // Outcome is what has become of a request so far.
@@ -179,5 +181,5 @@ func (r *Request) WithStatus(status contract.Status) *payment.Payment {
 	case r.Terms.Kind == payment.KindRequest && r.Results[contract.VarPayerLookup].Outcome == contract.Done:
 		stage = payment.RequestAwaitsPayer
 	}
-	return payment.NewRequest(r.Terms, r.History, status, stage)
+	return payment.NewRequest(r.Terms, r.History, status, stage, r.Prompt)
 }

@@ -4,42 +4,24 @@ import (
 	"context"
 	"errors"
 	"net/http"
-	"time"
+	"slices"
+	"strings"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
-	"github.com/payhub/payhub/internal/payment/public"
 )
 
-// Confirmation is what a payer sees before a payment with confirm goes on. Nothing is held meanwhile.
-type Confirmation struct {
-	// PayeeName is empty if the payee's rail has no name lookup.
-	PayeeName string `json:"payeeName"`
-	// Total is what the payer pays, and PayeeAmount what the payee gets, both with fees.
-	Total       contract.Amount `json:"total"`
-	PayeeAmount contract.Amount `json:"payeeAmount"`
-	Expiration  string          `json:"expiration"` // RFC 3339
-}
+// A payer's consent and an operator's decision reach a payment with legs as signals in its journal. A flow without legs waits for a
+// message instead.
 
-// confirmationOf returns nil unless the payment waits for its caller.
-func confirmationOf(p *payment.Payment) *Confirmation {
-	if !payment.AwaitsConfirmation(p) {
-		return nil
-	}
-	quote := public.QuoteOf(p)
-	return &Confirmation{
-		PayeeName: quote.PayeeName, Total: quote.Total, PayeeAmount: quote.PayeeAmount,
-		Expiration: time.UnixMilli(payment.ConfirmBy(p)).UTC().Format(time.RFC3339),
-	}
-}
-
-// confirmTransfer takes a caller's response for a payment with legs. isOwn is false for any other payment.
-func (a *API) confirmTransfer(ctx context.Context, caller tenant.Tenant, id string, accept bool) (answer reply, isOwn bool) {
+// confirmTransfer passes a payer's consent on to its payment.
+func (a *API) confirmTransfer(r *http.Request, caller tenant.Tenant, accept bool) reply {
+	ctx, id := r.Context(), r.PathValue("transactionId")
 	if len(id) != 36 || !printable(id, 36) {
-		return reply{}, false
+		return refuse(notFound())
 	}
 	for appended := false; ; appended = true {
 		view, err := a.engine.Lookup(ctx, sdk.OnceKey{Tenant: caller.ID, API: apiTransfer, Key: id})
@@ -47,27 +29,27 @@ func (a *API) confirmTransfer(ctx context.Context, caller tenant.Tenant, id stri
 			view, err = a.engine.Lookup(ctx, sdk.OnceKey{Tenant: caller.ID, API: apiCollection, Key: id})
 		}
 		if err != nil && !errors.Is(err, sdk.ErrNotFound) {
-			return refuse(engineProblem(ctx, err, "")), true
+			return refuse(engineProblem(ctx, err, ""))
 		}
 		p := journal.WithLegs(view)
 		if p == nil {
-			return reply{}, false
+			return a.passConsent(r, caller, accept, a.transferAsked)
 		}
 		if given := confirmationGiven(p); given != "" {
-			answer = consented(accept, given)
+			answer := consented(accept, given)
 			if appended {
 				answer.header = nil // it is no replay
 			}
-			return answer, true
+			return answer
 		}
 		if appended || !payment.AwaitsConfirmation(p) {
 			idle := problem(http.StatusConflict, codeNoTransfer, "nothing waits for the payer's consent now; query the state")
-			return refuse(idle.at("transactionId")), true
+			return refuse(idle.at("transactionId"))
 		}
 		signal := payment.Signal{Confirmation: &payment.Confirmation{Accept: accept, Version: p.Draft.Version}}
 		_, _, err = a.engine.AppendJournal(ctx, sdk.Append{Instance: view.Key, Name: payment.SignalConfirmation, Variables: signal, Signal: true})
 		if err != nil {
-			return refuse(engineProblem(ctx, err, "")), true
+			return refuse(engineProblem(ctx, err, ""))
 		}
 	}
 }
@@ -79,6 +61,57 @@ func confirmationGiven(p *payment.Payment) contract.Outcome {
 	}
 	if p.Draft.AskedAt != 0 && p.Failure != nil && p.Failure.Code == contract.CodePayerRejected {
 		return contract.Rejected
+	}
+	return ""
+}
+
+// aimAtLegs completes a decision about a payment with legs, which goes into a journal and not to a waiting flow. It names the exact
+// operation, so that a decision which waits for approval cannot apply to a later one.
+func aimAtLegs(ctx context.Context, a *API, action *contract.OperatorAction) *Problem {
+	target := &action.Targets[0]
+	view, err := lookUpAtAnyTenant(ctx, a, target.TransactionID)
+	if errors.Is(err, sdk.ErrNotFound) {
+		return nil
+	}
+	if err != nil {
+		return operatorProblem(ctx, err, "id")
+	}
+	p := journal.WithLegs(view)
+	if p == nil {
+		return nil
+	}
+	target.Instance = view.Key
+	if action.Decision == contract.DecideRetry && p.Status().State == contract.InDoubt {
+		return nil
+	}
+	for _, o := range slices.Backward(p.Operations) {
+		if o.Overdue && stepOf(o) == action.Operation {
+			action.Operation = contract.Operation(strings.TrimPrefix(o.Reference, contract.Key(target.TransactionID, "")))
+			return nil
+		}
+	}
+	return nothingInDoubt()
+}
+
+// lookUpAtAnyTenant finds a payment for an operator, whose request names no tenant.
+func lookUpAtAnyTenant(ctx context.Context, a *API, id string) (sdk.InstanceView, error) {
+	for _, t := range a.tenants.All() {
+		if view, err := a.lookUpOrder(ctx, t.ID, id); !errors.Is(err, sdk.ErrNotFound) {
+			return view, err
+		}
+	}
+	return sdk.InstanceView{}, sdk.ErrNotFound
+}
+
+// stepOf is what this endpoint calls an operation. It has no name for those of fees and splits.
+func stepOf(o *payment.Operation) contract.Operation {
+	switch {
+	case o.Kind == payment.Payout, o.Kind == payment.Transfer:
+		return contract.OpCredit
+	case o.Kind == payment.Collect:
+		return contract.OpHold
+	case o.Leg == payment.PayerLeg, o.Leg == payment.PayeeLeg:
+		return contract.Operation(o.Kind)
 	}
 	return ""
 }

@@ -1,16 +1,10 @@
 package api
 
 import (
-	"context"
-	"errors"
 	"net/http"
 	"slices"
-	"strings"
 
-	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/internal/payment"
-	"github.com/payhub/payhub/internal/payment/journal"
 )
 
 // resolution is the body of POST /channel/transaction/{id}/resolve: an operator's decision for one of our own flows, or
@@ -70,57 +64,6 @@ func (a *API) resolveTransaction(r *http.Request) reply {
 func nothingInDoubt() *Problem {
 	return problem(http.StatusNotFound, codeNoTransfer,
 		"no flow waits for a decision about this transaction now; check its state, and repeat this when it is in doubt").at("id")
-}
-
-// aimAtLegs completes a decision about a payment with legs, which goes into a journal and not to a waiting flow. It names the exact
-// operation, so that a decision which waits for approval cannot apply to a later one.
-func aimAtLegs(ctx context.Context, a *API, action *contract.OperatorAction) *Problem {
-	target := &action.Targets[0]
-	view, err := lookUpAtAnyTenant(ctx, a, target.TransactionID)
-	if errors.Is(err, sdk.ErrNotFound) {
-		return nil
-	}
-	if err != nil {
-		return operatorProblem(ctx, err, "id")
-	}
-	p := journal.WithLegs(view)
-	if p == nil {
-		return nil
-	}
-	target.Instance = view.Key
-	if action.Decision == contract.DecideRetry && p.Status().State == contract.InDoubt {
-		return nil
-	}
-	for _, o := range slices.Backward(p.Operations) {
-		if o.Overdue && stepOf(o) == action.Operation {
-			action.Operation = contract.Operation(strings.TrimPrefix(o.Reference, contract.Key(target.TransactionID, "")))
-			return nil
-		}
-	}
-	return nothingInDoubt()
-}
-
-// lookUpAtAnyTenant finds a payment for an operator, whose request names no tenant.
-func lookUpAtAnyTenant(ctx context.Context, a *API, id string) (sdk.InstanceView, error) {
-	for _, t := range a.tenants.All() {
-		if view, err := a.lookUpOrder(ctx, t.ID, id); !errors.Is(err, sdk.ErrNotFound) {
-			return view, err
-		}
-	}
-	return sdk.InstanceView{}, sdk.ErrNotFound
-}
-
-// stepOf is what this endpoint calls an operation. It has no name for those of fees and splits.
-func stepOf(o *payment.Operation) contract.Operation {
-	switch {
-	case o.Kind == payment.Payout, o.Kind == payment.Transfer:
-		return contract.OpCredit
-	case o.Kind == payment.Collect:
-		return contract.OpHold
-	case o.Leg == payment.PayerLeg, o.Leg == payment.PayeeLeg:
-		return contract.Operation(o.Kind)
-	}
-	return ""
 }
 
 func validateDecision(v *violations, d contract.OperatorDecision, operation contract.Operation) {

@@ -5,11 +5,14 @@ import (
 	"encoding/json"
 	"errors"
 	"net/http"
+	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
+	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/public"
 )
 
 // Exchange is what a payment in another currency takes and gives. Before Agreed no money moves.
@@ -30,6 +33,28 @@ func exchangeOf(s intake.Statement) *Exchange {
 	return &Exchange{Source: x.Source, Target: x.Target, Rate: x.Rate, Expiration: x.Expiration, Agreed: s.IsAgreed}
 }
 
+// Confirmation is what a payer sees before a payment with confirm goes on. Nothing is held meanwhile.
+type Confirmation struct {
+	// PayeeName is empty if the payee's rail has no name lookup.
+	PayeeName string `json:"payeeName"`
+	// Total is what the payer pays, and PayeeAmount what the payee gets, both with fees.
+	Total       contract.Amount `json:"total"`
+	PayeeAmount contract.Amount `json:"payeeAmount"`
+	Expiration  string          `json:"expiration"` // RFC 3339
+}
+
+// confirmationOf returns nil unless the payment waits for its caller.
+func confirmationOf(p *payment.Payment) *Confirmation {
+	if !payment.AwaitsConfirmation(p) {
+		return nil
+	}
+	quote := public.QuoteOf(p)
+	return &Confirmation{
+		PayeeName: quote.PayeeName, Total: quote.Total, PayeeAmount: quote.PayeeAmount,
+		Expiration: time.UnixMilli(payment.ConfirmBy(p)).UTC().Format(time.RFC3339),
+	}
+}
+
 // consentTransfer serves POST /channel/transfer/{transactionId}/consent: the payer agrees to the rate of a payment in another currency,
 // or to a payment with confirm, or does not.
 func (a *API) consentTransfer(r *http.Request) reply {
@@ -37,17 +62,11 @@ func (a *API) consentTransfer(r *http.Request) reply {
 	if p != nil {
 		return refuse(p)
 	}
-	if answer, hasLegs := a.confirmTransfer(r.Context(), caller, r.PathValue("transactionId"), accept); hasLegs {
-		return noteConsent(r, accept, answer)
-	}
-	return noteConsent(r, accept, a.passConsent(r, caller, accept, a.transferAsked))
+	return noteConsent(r, accept, a.confirmTransfer(r, caller, accept))
 }
 
 // transferAsked finds a payment of a tenant and says what was answered: empty when nothing yet.
 func (a *API) transferAsked(ctx context.Context, payer tenant.Tenant, id string) (contract.Outcome, *Problem) {
-	if len(id) != 36 || !printable(id, 36) {
-		return "", notFound()
-	}
 	view, err := a.engine.Lookup(ctx, sdk.OnceKey{Tenant: payer.ID, API: apiTransfer, Key: id})
 	if errors.Is(err, sdk.ErrNotFound) {
 		return "", notFound()

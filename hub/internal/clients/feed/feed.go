@@ -54,7 +54,7 @@ type Payments interface {
 	Resolve(ctx context.Context, viewer public.Viewer) (public.Viewer, error)
 	// Show is [public.Of], with what other payments have changed.
 	Show(ctx context.Context, p *payment.Payment, viewer public.Viewer) (public.Payment, error)
-	// Original returns the payment that a refund or an assignment draws on; nil if it has no legs, or no record has it any more.
+	// Original returns the payment that a refund or an assignment draws on; nil if package refund does not find it.
 	Original(ctx context.Context, p *payment.Payment) (*payment.Payment, error)
 }
 

@@ -234,7 +234,7 @@ func (h payments) signal(ctx context.Context, p found, name string, s payment.Si
 
 // noteUnwanted lets a late success of a cancelled payment open an exception. That of an expired payment always does.
 func noteUnwanted(ctx context.Context, engine *sdk.Client, p found) error {
-	if p.view.Key == 0 || p.Inferred != nil || !payment.FailedAtRail(p.Payment) {
+	if p.view.Key == 0 || !payment.FailedAtRail(p.Payment) {
 		return nil
 	}
 	_, _, err := engine.AppendJournal(ctx, sdk.Append{Instance: p.view.Key, Name: payment.EntryUnwanted, Variables: struct{}{}, Unique: true})

@@ -3,7 +3,6 @@ package v1
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"slices"
 	"time"
@@ -93,12 +92,6 @@ func (f finder) read(ctx context.Context, key sdk.OnceKey, view sdk.InstanceView
 		return f.readRequest(ctx, key, view)
 	}
 	p, err := journal.Load(ctx, f.Engine, key.Tenant, key.Key, view)
-	if err == nil && p.Inferred != nil { // the terms of a flow without legs have no instruction
-		variables := struct {
-			Instruction *payment.Instruction `json:"paymentInstruction"`
-		}{&p.Terms.Instruction}
-		_ = json.Unmarshal(view.Variables, &variables) // a tenant's flow may use the name for something else
-	}
 	return found{p, key, view}, err
 }
 
@@ -125,7 +118,7 @@ func (f finder) readRequest(ctx context.Context, key sdk.OnceKey, view sdk.Insta
 	if err != nil {
 		return found{}, err
 	}
-	if transfer.Terms.Kind == "" { // it has no legs, or is of an earlier release
+	if transfer.Terms.Kind == "" { // its journal has no instruction
 		transfer.Terms.Instruction = request.Terms.Instruction
 	}
 	transfer.key, transfer.Terms.CorrelationID = key, key.Key

@@ -169,7 +169,7 @@ func (a *API) Show(ctx context.Context, p *payment.Payment, viewer public.Viewer
 	return shown, nil
 }
 
-// Original returns the payment that a refund or an assignment draws on; nil if it has no legs, or no record has it any more.
+// Original returns the payment that a refund or an assignment draws on; nil if package refund does not find it.
 func (a *API) Original(ctx context.Context, p *payment.Payment) (*payment.Payment, error) {
 	if p.Terms.Refund == nil || p.Terms.RefundOf == "" {
 		return nil, nil

@@ -60,18 +60,17 @@ func (f finder) readSentRequest(ctx context.Context, key sdk.OnceKey, view sdk.I
 	}
 	request := journal.ReadRequest(view)
 	request.Terms.PayerRail = scheme
-	p := request.WithStatus(seen.Status)
 	if !seen.Status.State.Final() {
-		p.Inferred.Prompt, err = consent.OpenPrompt(ctx, f.Engine, key, view)
+		request.Prompt, err = consent.OpenPrompt(ctx, f.Engine, key, view)
 	}
-	return found{p, key, view}, err
+	return found{request.WithStatus(seen.Status), key, view}, err
 }
 
 func isSentRequest(p found) bool {
 	return p.Terms.Kind == payment.KindRequest && p.Terms.PayerRail != ""
 }
 
-func hasPrompt(p found) bool { return p.Inferred != nil && p.Inferred.Prompt != nil }
+func hasPrompt(p found) bool { return payment.PromptOf(p.Payment) != nil }
 
 // enterPassword passes on the password that the payer has entered at the payee's device, or the payer's wish to get it again.
 func (h payments) enterPassword(r *rest.Request, p found, body confirmRequest) (found, error) {
@@ -113,10 +112,10 @@ func (h payments) respondToPrompt(ctx context.Context, p found, entry contract.P
 	if err != nil {
 		return p, err
 	}
-	prompt := *p.Inferred.Prompt
+	prompt := *payment.PromptOf(p.Payment)
 	if p, err = h.find.byKey(ctx, p.key); err != nil {
 		return p, err
 	}
 	// The message may have to cross partitions, and the caller would take the same prompt for a wrong password.
-	return h.find.until(ctx, p, payerLookupWait, func(p found) bool { return !hasPrompt(p) || *p.Inferred.Prompt != prompt }), nil
+	return h.find.until(ctx, p, payerLookupWait, func(p found) bool { return !hasPrompt(p) || *payment.PromptOf(p.Payment) != prompt }), nil
 }

@@ -47,9 +47,7 @@ func outcomeOf(p *payment.Payment) outcome {
 	switch {
 	case p == nil:
 		return outcomeNone
-	case payment.IsVoid(p):
-		return outcomeVoid
-	case p.Status().State == contract.Aborted && p.Inferred != nil: // A flow without legs has no better proof.
+	case payment.IsReplaceable(p):
 		return outcomeVoid
 	case p.Status().State == contract.Aborted:
 		return outcomeUnconfirmed

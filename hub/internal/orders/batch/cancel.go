@@ -8,8 +8,6 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows"
-	"github.com/payhub/payhub/internal/payment"
-	"github.com/payhub/payhub/internal/payment/journal"
 )
 
 // WaitingRows returns the instances of a batch's payments that wait to be sent, and none if the instance is no batch. They may wait for
@@ -20,13 +18,8 @@ func WaitingRows(ctx context.Context, engine Engine, instance sdk.InstanceView) 
 		return nil, nil
 	}
 	rows, err := uncounted(ctx, engine, b.BatchStart)
-	unsent := func(o *payment.Operation) bool { return o.State == payment.Unsent }
 	for _, row := range rows {
-		p := journal.WithLegs(row.view)
-		if p == nil || row.view.Ended || p.MustComplete() {
-			continue
-		}
-		if len(p.Operations) == 0 || slices.ContainsFunc(p.Operations, unsent) {
+		if row.waitsToBeSent() {
 			keys = append(keys, row.view.Key)
 		}
 	}

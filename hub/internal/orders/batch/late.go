@@ -52,11 +52,7 @@ func markRow(ctx context.Context, engine register.Engine, p contract.EndedPaymen
 // repetition tells the marks of a payment apart that is reopened more than once, or whose returns are taken from it, because the time
 // of the last one counts.
 func repetition(row sdk.InstanceView) string {
-	p := journal.WithLegs(row)
-	if p == nil {
-		return ""
-	}
-	taken := 0
+	p, taken := journal.Read(row), 0
 	for _, r := range p.Returns {
 		if taken += len(r.Undone); r.MovedTo != "" {
 			taken++

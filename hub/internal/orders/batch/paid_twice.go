@@ -68,8 +68,7 @@ func findRepeat(ctx context.Context, engine Engine, key sdk.OnceKey, now time.Ti
 
 // hasLessBack reports whether less has come back of a payment than it has read as. p is the result of [load] for a view.
 func hasLessBack(p *payment.Payment, view sdk.InstanceView) bool {
-	recorded := journal.WithLegs(view)
-	isTakenBack := recorded != nil && payment.Returned(p).Minor < payment.Returned(recorded).Minor
+	isTakenBack := payment.Returned(p).Minor < payment.Returned(journal.Read(view)).Minor
 	return isTakenBack || payment.HasLostReturn(p)
 }
 

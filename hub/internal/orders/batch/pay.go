@@ -1,7 +1,6 @@
 package batch
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -17,8 +16,6 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/records/restored"
-	"github.com/payhub/payhub/internal/payment"
-	"github.com/payhub/payhub/internal/payment/journal"
 	"github.com/payhub/payhub/internal/platform/fastjson"
 	"github.com/payhub/payhub/internal/platform/retry"
 	"github.com/payhub/payhub/internal/platform/transient"
@@ -225,16 +222,6 @@ func (p payer) awaitScheme(ctx context.Context, key sdk.OnceKey) (seen rowPaymen
 	return seen, err
 }
 
-// payment is the payment of a row as it is now.
-type rowPayment struct {
-	ended, stuck bool
-	atScheme     bool // it waits for a scheme's response
-	pending      bool // its rail has accepted the payout, or it waits for a submission
-	state        contract.State
-	amount       money.Amount
-	view         sdk.InstanceView
-}
-
 // look reads a payment at the engine.
 func look(ctx context.Context, engine Engine, key sdk.OnceKey) (rowPayment, error) {
 	view, err := engine.Lookup(ctx, key)
@@ -253,26 +240,6 @@ func (p payer) lookAgain(ctx context.Context, s contract.BatchStep, row int) (ro
 	}
 	expired := rowPayment{ended: true, state: contract.InDoubt, amount: money.Amount{Currency: s.Batch.Amounts[0].Currency}}
 	return expired, restored.Check(ctx, p.engine, time.UnixMilli(s.Batch.TakenAt)) // A recovery may yet bring it back.
-}
-
-func rowOf(key sdk.OnceKey, view sdk.InstanceView) (rowPayment, error) {
-	type variables struct {
-		Amount money.Amount `json:"amount"`
-	}
-	v, err := fastjson.Decode[variables](view.Variables)
-	if err != nil {
-		return rowPayment{}, fmt.Errorf("payment %s: its amount cannot be read: %w", key.Key, err)
-	}
-	if p := journal.WithLegs(view); p != nil { // a row is counted by its first final state; withChanges adds what came later
-		now, overScheme := p.Status().State, p.Terms.PayeeRail == "mojaloop"
-		return rowPayment{
-			ended: p.History.First != "", stuck: now == contract.InDoubt, state: cmp.Or(p.History.First, now), amount: v.Amount, view: view,
-			atScheme: now == contract.Received && overScheme && !p.Draft.LookedUp,
-			// A scheme's transfers expire within seconds, so it must set the pace.
-			pending: !overScheme && payment.PendingPayout(p) != nil || payment.IsGathering(p),
-		}, nil
-	}
-	return rowWithoutLegs(view, v.Amount), nil
 }
 
 // findings are what became of rows.

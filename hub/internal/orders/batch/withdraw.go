@@ -58,7 +58,7 @@ func cancelAtRails(ctx context.Context, engine Engine, instance sdk.InstanceView
 		return nil
 	}
 	cancel := func(ctx context.Context, row rowPayment) error {
-		if p := journal.WithLegs(row.view); p == nil || !mayStopPending(p) {
+		if !mayStopPending(journal.Read(row.view)) {
 			return nil
 		}
 		signal := sdk.Append{Instance: row.view.Key, Name: payment.SignalCancellation, Variables: payment.Signal{}, Signal: true}

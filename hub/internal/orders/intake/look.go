@@ -13,7 +13,7 @@ import (
 
 // Seen is the present state of what an order has started.
 type Seen struct {
-	// Payment has no legs of its own for a request to pay or a refund, whose Status is that of its transfer.
+	// Payment has only the terms of a request to pay or a refund, whose Status is that of its transfer.
 	Payment       *payment.Payment
 	ID, CallerKey string
 	Status        contract.Status

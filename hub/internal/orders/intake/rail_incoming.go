@@ -171,8 +171,8 @@ func (s *Service) startIncoming(ctx context.Context, receipt receipts.Receipt, r
 		return accepted, err
 	}
 	view, err := s.Engine.Lookup(ctx, accepted.Key)
-	if first := journal.WithLegs(view); first != nil {
-		err = s.checkRepeat(first.Terms, r.Terms)
+	if err == nil {
+		err = s.checkRepeat(journal.Read(view).Terms, r.Terms)
 	}
 	return accepted, err
 }

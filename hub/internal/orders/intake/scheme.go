@@ -38,7 +38,7 @@ func (s *Starter) CheckQuote(ctx context.Context, id string, terms payment.Terms
 	passed := contract.HookRun{Result: contract.Result{Outcome: contract.Done}}
 	owner, _ := s.tenants.Get(terms.Owner())
 	calls := hooks.Bind(new(sdk.Once), hooks.Parties{
-		Payee: owner, Owner: owner.ID, Currency: terms.Amount.Currency, Legs: true, Refund: terms.IsRefund(),
+		Payee: owner, Owner: owner.ID, Currency: terms.Amount.Currency, Refund: terms.IsRefund(),
 	})
 	if flow, bound := owner.FlowFor(tenant.PurposeIncomingTransfer); len(calls) == 0 || !bound || flow == flows.MojaloopIncomingTransfer {
 		return passed, nil

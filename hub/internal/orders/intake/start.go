@@ -205,7 +205,7 @@ func bind(tenants *tenant.Directory, once *sdk.Once, terms *payment.Terms) []con
 		payee, _ = tenants.Get(terms.PayeeTenant)
 	}
 	calls := hooks.Bind(once, hooks.Parties{
-		Payer: payer, Payee: payee, Owner: owner.ID, Currency: terms.PayerCurrency(), Legs: true, Refund: terms.IsRefund(),
+		Payer: payer, Payee: payee, Owner: owner.ID, Currency: terms.PayerCurrency(), Refund: terms.IsRefund(),
 	})
 	terms.Kind = terms.KindOrDefault()
 	calls, terms.Checks = hooks.Require(*terms, calls)

@@ -69,8 +69,8 @@ func (s Service) lateReturns(p *payment.Payment) register.Register {
 func (s Service) BookBesideFlow(ctx context.Context, p *payment.Payment) error {
 	for {
 		view, err := s.Engine.Lookup(ctx, entry.KeyOf(p.Terms))
-		current := journal.WithLegs(view)
-		if err != nil || current == nil || current.Flow.Ended {
+		current := journal.Read(view)
+		if err != nil || current.Flow.Ended {
 			return err
 		}
 		if isDone, err := s.bookNext(ctx, current); isDone || err != nil {

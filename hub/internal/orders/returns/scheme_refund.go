@@ -100,10 +100,10 @@ func (s Service) transferOf(ctx context.Context, p *payment.Payment, r payment.R
 
 func (s Service) incomingTransfer(ctx context.Context, old *archive.Archive, at payment.Place, id string) (*payment.Payment, error) {
 	isIncoming := func(p *payment.Payment) bool {
-		return p != nil && p.Leg(payment.PayerLeg) != nil && p.Leg(payment.PayerLeg).Place == at
+		return p.CheckAdjustable() == nil && p.Leg(payment.PayerLeg) != nil && p.Leg(payment.PayerLeg).Place == at
 	}
 	view, err := s.Engine.Lookup(ctx, sdk.OnceKey{Tenant: at.Tenant, API: contract.APISchemeTransfers, Key: id})
-	if found := journal.WithLegs(view); isIncoming(found) {
+	if found := journal.Read(view); isIncoming(found) {
 		return found, nil
 	}
 	if !errors.Is(err, sdk.ErrNotFound) {

@@ -63,7 +63,7 @@ func (s Service) findPayout(ctx context.Context, at payment.Place, id string) (*
 		if err != nil && !errors.Is(err, sdk.ErrNotFound) {
 			return nil, err
 		}
-		if p := journal.WithLegs(view); p != nil && hasSent(p) {
+		if p := journal.Read(view); hasSent(p) {
 			return p, nil
 		}
 	}
@@ -79,7 +79,7 @@ func (s Service) findPayout(ctx context.Context, at payment.Place, id string) (*
 // attempt, because the journal lacks the scheme's id while the outcome is unknown.
 func payoutNamed(p *payment.Payment, id string) *payment.Operation {
 	var latest *payment.Operation
-	for _, o := range p.Operations {
+	for _, o := range p.Admitted() {
 		if o.Kind != payment.Payout {
 			continue
 		}

@@ -57,8 +57,8 @@ func (s *Service) readParent(ctx context.Context, job Job, r Request) (n namedSt
 	if n.view, err = s.Client.LookupInstance(ctx, job.Origin.Root); err != nil {
 		return n, err
 	}
-	if n.parent = journal.WithLegs(n.view); n.parent != nil {
-		n.scope = payment.FlowScope(n.parent)
+	if book, found := s.Orders.Refunds().OfInstance(n.view); found {
+		n.parent, n.scope = book.Original, payment.FlowScope(book.Original)
 		return n, nil
 	}
 	subject, found := entry.SubjectOfJob(job.JobInfo, n.view)

@@ -49,7 +49,7 @@ func (s *Service) readSeries(ctx context.Context, owner int64) (series, error) {
 		return series{}, incident("this process instance is no payment with legs, so it has no collection to repeat")
 	}
 	view, err := s.Client.LookupInstance(ctx, owner)
-	return series{Service: s, first: journal.WithLegs(view), view: view}, err
+	return series{Service: s, first: journal.Read(view), view: view}, err
 }
 
 // repeat returns the payment of a request, and starts it unless it exists.

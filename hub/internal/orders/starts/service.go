@@ -164,8 +164,8 @@ func (s *Service) authorityOf(ctx context.Context, job Job, r Request) (authorit
 	if err != nil {
 		return authority{}, err
 	}
-	if parent := journal.WithLegs(root); parent != nil {
-		return s.creditOf(parent, root), nil
+	if book, found := s.Orders.Refunds().OfInstance(root); found {
+		return s.creditOf(book.Original, root), nil
 	}
 	if _, isAgreement := entry.AgreementIn(root); isAgreement {
 		return s.agreementOf(job, root)

@@ -51,11 +51,11 @@ func Instance(ctx context.Context, engine Engine, key sdk.OnceKey, wait time.Dur
 	deadline := time.Now().Add(wait)
 	view, err := engine.Await(ctx, key, min(firstWait, wait))
 	for err == nil && !view.Ended && time.Until(deadline) >= time.Millisecond {
-		opened := journal.WithLegs(sdk.InstanceView{Journal: view.Journal[:min(1, len(view.Journal))]}) // The first entry has the terms.
-		if opened == nil || !MayNeedCaller(opened.Terms) {
+		opened := journal.Read(sdk.InstanceView{Journal: view.Journal[:min(1, len(view.Journal))]}) // The first entry has the terms.
+		if !MayNeedCaller(opened.Terms) {
 			return engine.Await(ctx, key, time.Until(deadline))
 		}
-		if public.Of(journal.WithLegs(view), public.Auditor()).NextAction != nil {
+		if public.Of(journal.Read(view), public.Auditor()).NextAction != nil {
 			break
 		}
 		view, err = engine.AwaitJournal(ctx, key, len(view.Journal), time.Until(deadline))

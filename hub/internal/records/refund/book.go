@@ -11,7 +11,6 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/internal/payment"
-	"github.com/payhub/payhub/internal/payment/journal"
 )
 
 // The names of the entries. The first three have a [payment.Refund], and the last one about a refund counts.
@@ -114,8 +113,8 @@ func (b *Book) retry(ctx context.Context, decide func() error) error {
 			return err
 		}
 		b.read(view)
-		if current := journal.WithLegs(view); current != nil { // Its place may have contradicted it meanwhile.
-			b.Original = current
+		if current, found := b.service.OfInstance(view); found { // Its place may have contradicted it meanwhile.
+			b.Original = current.Original
 		}
 	}
 }

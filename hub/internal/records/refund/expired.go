@@ -10,7 +10,6 @@ import (
 	"github.com/payhub/payhub/hub/internal/records/archive"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/entry"
-	"github.com/payhub/payhub/internal/payment/journal"
 )
 
 // apiReopened is the namespace of the journals that take the reservations of expired payments.
@@ -18,7 +17,7 @@ const apiReopened = "refund.journal"
 
 // findRecorded finds a payment by the operations store.
 func (s *Service) findRecorded(ctx context.Context, tenantID, id string) (*Book, error) {
-	old, err := s.archive.Payment(ctx, id, func(p *payment.Payment) bool { return p.Inferred == nil && pays(p, tenantID) })
+	old, err := s.archive.Payment(ctx, id, func(p *payment.Payment) bool { return p.CheckAdjustable() == nil && pays(p, tenantID) })
 	if errors.Is(err, sdk.ErrNotFound) {
 		return nil, ErrNoLegs
 	}
@@ -36,8 +35,8 @@ func (s *Service) findRecorded(ctx context.Context, tenantID, id string) (*Book,
 // OfRecorded returns the refunds of a payment with legs that was read from the operations store, with its late returns.
 func (s *Service) OfRecorded(ctx context.Context, p *payment.Payment) (*Book, error) {
 	view, err := s.engine.Lookup(ctx, entry.KeyOf(p.Terms))
-	if current := journal.WithLegs(view); err == nil && current != nil {
-		return s.Of(current, view), nil
+	if book, found := s.OfInstance(view); err == nil && found {
+		return book, nil
 	}
 	if err != nil && !errors.Is(err, sdk.ErrNotFound) {
 		return nil, err

@@ -7,14 +7,13 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/entry"
-	"github.com/payhub/payhub/internal/payment/journal"
 )
 
 // OfParent returns the book of the payment that another one names as its parent, or ErrNoLegs.
 func (s *Service) OfParent(ctx context.Context, parent *payment.Parent) (*Book, error) {
 	view, err := s.engine.Lookup(ctx, entry.KeyOfParent(parent))
-	if p := journal.WithLegs(view); err == nil && p != nil {
-		return s.Of(p, view), nil
+	if book, found := s.OfInstance(view); err == nil && found {
+		return book, nil
 	}
 	if err != nil && !errors.Is(err, sdk.ErrNotFound) {
 		return nil, err

@@ -81,11 +81,11 @@ func (s *Service) find(ctx context.Context, tenantID, id string, payers []string
 		if err != nil {
 			return nil, err
 		}
-		p := journal.WithLegs(view)
-		if p != nil && pays(p, tenantID) {
-			return s.Of(p, view), nil
+		book, hasLegs := s.OfInstance(view)
+		if hasLegs && pays(book.Original, tenantID) {
+			return book, nil
 		}
-		withoutLegs = withoutLegs || p == nil
+		withoutLegs = withoutLegs || !hasLegs
 		return nil, sdk.ErrNotFound
 	})
 	switch {
@@ -111,6 +111,15 @@ func (s *Service) FindReceived(ctx context.Context, tenantID, id string) (*Book,
 func (s *Service) FindOriginal(ctx context.Context, drawing payment.Terms) (*Book, error) {
 	payers := []string{drawing.Tenant, cmp.Or(drawing.PayeeTenant, drawing.Tenant)}
 	return s.find(ctx, drawing.Tenant, drawing.RefundOf, slices.Compact(payers))
+}
+
+// OfInstance returns the book of an instance's payment. Only one with legs has a book, so nothing is drawn on any other.
+func (s *Service) OfInstance(view sdk.InstanceView) (_ *Book, found bool) {
+	p := journal.WithLegs(view)
+	if p == nil {
+		return nil, false
+	}
+	return s.Of(p, view), true
 }
 
 // Of returns the refunds of a payment with legs that was read from the engine.

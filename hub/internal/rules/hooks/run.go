@@ -206,9 +206,7 @@ func setFee(call contract.HookCall, r result, amount contract.Amount, into *cont
 		return errors.New("its feeBearer is neither PAYER nor PAYEE")
 	case ofPayee && r.FeeBearer == "PAYER":
 		return errors.New("the payee's hook cannot charge the payer")
-	case ofPayee && !call.Legs:
-		return errors.New("it returned a fee, but in a flow without legs only the payer's hook can charge one")
-	case r.FeeBearer == "PAYEE" && !call.Legs:
+	case (ofPayee || r.FeeBearer == "PAYEE") && !call.Legs:
 		return errors.New("it returned a fee for the payee, which needs a flow with legs")
 	case call.FeeAccount == "":
 		return fmt.Errorf("it returned a fee, but neither fees.accounts.%s nor hooks.payer.feeAccount is set, "+

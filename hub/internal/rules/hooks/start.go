@@ -55,8 +55,6 @@ type Parties struct {
 	// Owner is the tenant that reads the payment's status.
 	Owner    string
 	Currency string
-	// Legs is true if the hub executes the payment's legs.
-	Legs bool
 	// Refund is true if the payment gives another one back.
 	Refund bool
 }
@@ -75,7 +73,7 @@ func Bind(once *sdk.Once, parties Parties) (calls []contract.HookCall) {
 			notifications[call.Role]++
 		case call.Hook == contract.HookFees:
 			calls = append(calls, parties.priced(call, calls))
-		case call.IsCheck() || parties.Legs: // A payment without legs can use no grant.
+		default:
 			calls = append(calls, call)
 		}
 	}
@@ -89,7 +87,7 @@ func (p Parties) priced(call contract.HookCall, earlier []contract.HookCall) con
 		t = p.Payee
 	}
 	entry := t.FeesEntry(call)
-	call.FeeAccount, call.Rounding, call.Legs = t.FeeAccount(p.Currency), string(t.Fees.Rounding), p.Legs
+	call.FeeAccount, call.Rounding, call.Legs = t.FeeAccount(p.Currency), string(t.Fees.Rounding), true
 	if len(entry.Accounts) > 0 { // A tax must not become income because its account lacks a currency.
 		call.FeeAccount = entry.Accounts[p.Currency]
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"slices"
 
 	"google.golang.org/protobuf/proto"
 
@@ -29,6 +30,10 @@ func Attach(tenants *tenant.Directory, once sdk.Once) (_ sdk.Once, calls []contr
 	}
 	currency := cmp.Or(terms.PayerCurrency, terms.Amount.Currency) // the hooks of a conversion see what the payer pays
 	calls = Bind(&once, Parties{Payer: payer, Payee: payee, Owner: terms.Owner(), Currency: currency, Refund: terms.RefundOf != ""})
+	calls = slices.DeleteFunc(calls, func(call contract.HookCall) bool { return !call.IsCheck() }) // Such a payment can use no grant.
+	for i := range calls {
+		calls[i].Legs = false
+	}
 	if len(calls) == 0 {
 		return once, nil, nil
 	}

@@ -217,9 +217,8 @@ func (at *position) lookUp(ctx context.Context, members []member) (found []news,
 		if err != nil && !errors.Is(err, sdk.ErrNotFound) {
 			return nil, err
 		}
-		p := journal.WithLegs(view)
-		switch {
-		case p == nil: // It has expired, or a restore has lost it.
+		switch p := journal.Read(view); {
+		case err != nil: // It has expired, or a restore has lost it.
 			found = append(found, news{Payment: m.Payment, HasLeft: true})
 		case p.History.Final == contract.Aborted && p.Closed(): // As for a limit, an unconfirmed rejection may still turn into a success.
 			found = append(found, news{Payment: m.Payment, State: contract.Aborted, HasLeft: true})

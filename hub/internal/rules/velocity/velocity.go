@@ -149,8 +149,8 @@ func (l Limits) outcome(ctx context.Context, key sdk.OnceKey) (contract.State, e
 	if err != nil && !errors.Is(err, sdk.ErrNotFound) {
 		return "", err
 	}
-	p := journal.WithLegs(view)
-	if p == nil || !p.Closed() { // a rejection that its place has not confirmed may still turn into a success
+	p := journal.Read(view)
+	if !p.Closed() { // a rejection that its place has not confirmed may still turn into a success
 		return "", nil
 	}
 	return p.History.Final, nil

@@ -17,7 +17,7 @@ func (k *Kinds) priceRefund(ctx context.Context, a contract.OperatorAction, e *a
 		return nil
 	}
 	t, err := OfInstance(ctx, k.Store, a.Targets[0].Instance)
-	if err != nil || k.checkAdjustable(t) != nil { // The flow of a payment without legs makes its own plan.
+	if err != nil || k.checkAdjustable(t) != nil { // It has no lineage, so the refund's flow makes its own plan.
 		return err
 	}
 	f, err := k.fundsOf(ctx, t.Payment)
