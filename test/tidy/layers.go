@@ -165,7 +165,7 @@ var layers = []layer{
 	hubFolder("authoring", "engine"),
 	{"hub/internal/authoring/lint", []string{"connectors", "engine/bpmn", "engine/dmn", "flows", "hub/internal/authoring", "internal/phee"}},
 	hubFolder("durability", "engine", "exporter", "internal/auth"),
-	{"hub/internal/operators/doctor", hubFolder("operators", "engine", "exporter", "internal/auth").allows},
+	{"hub/internal/operators/doctor", hubFolder("operators", "engine", "exporter", "internal/auth", "hub/internal/operators").allows},
 	hubFolder("operators", "engine/gateway/rest", "exporter/audit", "internal/auth"),
 	{"hub/internal/operators/action/migration", []string{"engine/bpmn", "engine/element", "engine/record", "internal/ops"}},
 	hubFolder("connect"),

@@ -8,6 +8,7 @@ import (
 	"github.com/payhub/payhub/adapters/mojaloop"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
+	"github.com/payhub/payhub/hub/internal/connect/participant"
 	"github.com/payhub/payhub/hub/internal/dev/simulator"
 	"github.com/payhub/payhub/hub/internal/execution/places"
 	"github.com/payhub/payhub/hub/internal/execution/submission"
@@ -43,7 +44,7 @@ type Host struct {
 	safeguards     func() safeguards.Service
 	submissions    func() *submission.Service
 	places         func() (*places.Directory, error)
-	participants   map[string]func() (*mojaloop.Participant, error) // by tenant
+	participants   participant.Set
 	phee           pheeWorkers
 
 	// Only a hub with tenants has these.
@@ -55,7 +56,7 @@ type Host struct {
 
 func newHost(p process, client *sdk.Client) *Host {
 	h := &Host{
-		process: p, Client: client, participants: map[string]func() (*mojaloop.Participant, error){},
+		process: p, Client: client, participants: participant.Set{},
 	}
 	h.faults, _ = keep(p.node, "faults", func(process) (*sim.Faults, error) {
 		return sim.NewFaults(amssim.Kinds(), amssim.Operations(), simulator.GSMA().System, simulator.MPESA().System), nil

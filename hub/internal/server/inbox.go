@@ -5,10 +5,10 @@ import (
 	"context"
 	"path/filepath"
 
-	"github.com/payhub/payhub/adapters/mojaloop"
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/connect/participant"
 	"github.com/payhub/payhub/hub/internal/execution/places"
 	"github.com/payhub/payhub/hub/internal/orders/inbox"
 	"github.com/payhub/payhub/internal/auth/guard"
@@ -33,9 +33,9 @@ func startInbox(h *Host) (*inbox.Inbox, error) {
 	if err != nil {
 		return nil, failure.AtStart(err)
 	}
-	serves, schemeHubs := map[string]bool{}, map[string][]string{}
+	serves := map[string]bool{}
 	for _, t := range n.Hub.Tenants {
-		serves[t.ID], schemeHubs[t.ID] = true, t.Mojaloop.HubIDs
+		serves[t.ID] = true
 	}
 	callbacks, err := railCallbacks(h, peers)
 	if err != nil {
@@ -50,14 +50,9 @@ func startInbox(h *Host) (*inbox.Inbox, error) {
 		}),
 		inbox.Tenants(func(tenant string) bool { return serves[tenant] }),
 		inbox.Peers(key, peers...), inbox.Observe(metrics), inbox.Logger(n.log), inbox.Refunds(h.intake.RefundOf),
-		inbox.Heeds(func(ctx context.Context, m contract.Inbound) (bool, error) {
-			if m.Channel != contract.ChannelMojaloop {
-				return true, nil
-			}
-			return mojaloop.MayDecide(ctx, client, schemeHubs[m.Tenant], m)
-		}),
+		participant.Heeds(client, n.Hub.Tenants),
 		inbox.Action(contract.InboxCompensate, flows.LateBooking), inbox.Action(contract.InboxRefund, flows.LateReversal),
-		inbox.Collections(flows.LateCollection), inbox.TransferQueries(transferQueries(h)), wrapLateResults(),
+		inbox.Collections(flows.LateCollection), h.participants.TransferQueries(), wrapLateResults(),
 		inbox.Changed(h.safeguards().PaymentChanged))
 	callbacks.Receive, callbacks.Archive, callbacks.Report = box.Receive, h.archive, h.safeguards().Returns(box).Report
 	h.startJob(periodic.WaitingReturns, h.safeguards().BookWaitingReturns(box, *callbacks))
@@ -72,20 +67,6 @@ func startInbox(h *Host) (*inbox.Inbox, error) {
 	h.listeners.routes.Handle(inbox.MessagesPath, box.MessagesExcept(denied...))
 	h.workers.serve("inbox", box.Handlers())
 	return box, nil
-}
-
-func transferQueries(h *Host) map[string]inbox.TransferQuery {
-	queries := map[string]inbox.TransferQuery{}
-	for tenant, open := range h.participants {
-		queries[tenant] = func(ctx context.Context, transferID, destination string) error {
-			p, err := open()
-			if err != nil {
-				return err
-			}
-			return p.SayTransferQuery(ctx, transferID, destination)
-		}
-	}
-	return queries
 }
 
 func hubKeyFile(c *config.Loaded) string {

@@ -13,22 +13,26 @@ import (
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/connect"
 	"github.com/payhub/payhub/hub/internal/connect/participant"
+	"github.com/payhub/payhub/hub/internal/execution/places"
+	"github.com/payhub/payhub/internal/payment"
 )
 
 // openMojaloop serves the tenants of the scheme mojaloop. The switch calls them at scheme.listen, below /fspiop/{tenant}/, and also at
 // the root if there is only one.
 func openMojaloop(h *Host, tenants []tenant.Tenant) (Scheme, error) {
-	all, err := participantsOf(h, tenants, func(t tenant.Tenant) bool { return t.Scheme == tenant.SchemeMojaloop })
+	all, err := h.participants.Of(tenants, func(t tenant.Tenant) bool { return t.Scheme == tenant.SchemeMojaloop })
 	if err != nil || len(all) == 0 {
+		return Scheme{}, err
+	}
+	rails, err := h.rails()
+	if err != nil {
 		return Scheme{}, err
 	}
 	mux := http.NewServeMux()
 	for _, t := range tenants {
 		if p := all[t.ID]; p != nil {
 			server := schemeServer(h, t, p)
-			if err := serveSchemeRail(h, t, server); err != nil {
-				return Scheme{}, err
-			}
+			participant.ServeRail(rails.Find(t.ID, tenant.SchemeMojaloop), server, h.starter)
 			var handler http.Handler = server
 			if h.Outdated[t.ID] != nil {
 				handler = participant.Stopped(server)
@@ -40,20 +44,6 @@ func openMojaloop(h *Host, tenants []tenant.Tenant) (Scheme, error) {
 		}
 	}
 	return Scheme{Handlers: schemeHandlers(all, h.starter)}, serveScheme(h.node, h.listeners, mux)
-}
-
-// participantsOf returns the participants of the wanted tenants, which must be of the scheme mojaloop.
-func participantsOf(h *Host, tenants []tenant.Tenant, wanted func(tenant.Tenant) bool) (all mojaloop.Participants, err error) {
-	all = mojaloop.Participants{}
-	for _, t := range tenants {
-		if !wanted(t) {
-			continue
-		}
-		if all[t.ID], err = h.participants[t.ID](); err != nil {
-			return nil, connect.TenantFailure(t.ID, err)
-		}
-	}
-	return all, nil
 }
 
 // openParticipant opens a tenant's client of the switch. client is nil if the participant will serve no request.
@@ -96,4 +86,28 @@ func bindScheme(n *node, l *listeners) error {
 		return nil
 	}
 	return l.bind(listenScheme, cmp.Or(n.Scheme.Listen, "127.0.0.1:0"))
+}
+
+// schemeRail returns a tenant's Mojaloop scheme as a rail; nil if it has none. The role hub reports settings that cannot be used.
+func schemeRail(h *Host, t tenant.Tenant) *places.Configured {
+	if t.Scheme != tenant.SchemeMojaloop || t.UsesPheeFlows() {
+		return nil
+	}
+	if h.Client == nil { // a check of the configuration must not write the participant's secret
+		return nil
+	}
+	log := h.log.With("tenant", t.ID, "rail", tenant.SchemeMojaloop)
+	c := &places.Configured{
+		Place: payment.Place{Tenant: t.ID, Rail: tenant.SchemeMojaloop}, Kind: tenant.SchemeMojaloop, Engine: h.Client, Now: h.now, Log: log,
+	}
+	if h.isMocked() {
+		c.Rail = h.options.mocks.Rail
+		return c
+	}
+	var err error
+	if c.Rail, err = h.participants.Rail(h.Loaded, h.Client, t.ID); err != nil {
+		log.Warn("this node cannot make payments over the tenant's Mojaloop scheme", "error", err)
+		return nil
+	}
+	return c
 }

@@ -42,7 +42,7 @@ func startPaymentAPI(h *Host, tenants *tenant.Directory, gateway *ownGateway, st
 	options := []api.Option{
 		api.Logger(h.log), api.Signatures(verifiers), api.Authorize(l.access.MayOperate), api.Decides(l.access.Actor), api.Ending(l.draining),
 	}
-	options = append(options, api.ResponseSigners(responseSigners(tenants)))
+	options = append(options, api.ResponseSigners(h.phee.ResponseSigners()))
 	var totals batch.Now
 	if store != nil {
 		totals = payroll.StoredTotals(store, h.log)
@@ -63,7 +63,7 @@ func startPaymentAPI(h *Host, tenants *tenant.Directory, gateway *ownGateway, st
 		Orders: h.intake, Batches: batches, Engine: h.Client, Tenants: tenants, Rails: h.rails, Store: store, BatchTotals: totals,
 		Refunds: refund.New(h.Client, tenants, h.archive, time.Now), Now: time.Now, Draining: l.draining,
 		AccountSystem: func(tenant string) (ams.System, error) { return reachableSystem(h, tenant) },
-		ConfirmHolder: confirmHolder(h), Agreements: agreements,
+		ConfirmHolder: h.participants.ConfirmHolder(h.Client), Agreements: agreements,
 	}
 	routes.Add(orders.Routes()...)
 

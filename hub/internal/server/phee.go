@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"net/http"
-	"os"
 	"slices"
 
 	"github.com/payhub/payhub/adapters/ams"
@@ -34,7 +33,6 @@ import (
 	"github.com/payhub/payhub/internal/phee/jobs"
 	"github.com/payhub/payhub/internal/phee/observer"
 	"github.com/payhub/payhub/internal/platform/periodic"
-	"github.com/payhub/payhub/internal/platform/signature"
 	"github.com/payhub/payhub/internal/upgrade"
 )
 
@@ -72,7 +70,7 @@ func openPhee(h *Host, tenants []tenant.Tenant) (Scheme, error) {
 	if !h.HasRole("connectors") {
 		return Scheme{}, nil
 	}
-	participants, err := participantsOf(h, tenants, tenant.Tenant.UsesPheeFlows)
+	participants, err := h.participants.Of(tenants, tenant.Tenant.UsesPheeFlows)
 	if err != nil {
 		return Scheme{}, err
 	}
@@ -157,18 +155,6 @@ func sweepStalledFlows(h *Host, store *ops.Store) {
 // importers lists the tenants that have payments from Payment Hub EE.
 func importers(tenants []tenant.Tenant) []string {
 	return tenant.IDs(slices.DeleteFunc(slices.Clone(tenants), func(t tenant.Tenant) bool { return !t.ImportedPayments }))
-}
-
-// responseSigners returns the signers of the tenants whose callers expect Payment Hub EE's signature, which needs an RSA key.
-func responseSigners(tenants *tenant.Directory) map[string]*signature.Signer {
-	signers := map[string]*signature.Signer{}
-	for _, t := range tenants.All() {
-		if t.PaymentHubEE.Enabled && t.Signature.SignKey != "" {
-			key, _ := os.ReadFile(t.Signature.SignKey) // signing.CallbackPolicies reports an unreadable key
-			signers[t.ID], _ = signature.NewSigner(signature.PHEE, key, t.ID)
-		}
-	}
-	return signers
 }
 
 func declaredMoneyJobs(tenants *tenant.Directory) (jobTypes []string) {

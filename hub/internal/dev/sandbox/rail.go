@@ -34,7 +34,7 @@ func hasDevRail(t tenant.Tenant) bool {
 
 // AddRail adds the simulated rail and its accounts to the tenants. What the configuration sets stays as it is.
 func AddRail(c *config.Loaded, tenants []tenant.Tenant) {
-	i := slices.IndexFunc(tenants, func(t tenant.Tenant) bool { return hasDevRail(t) })
+	i := slices.IndexFunc(tenants, hasDevRail)
 	if i < 0 {
 		return
 	}

@@ -16,9 +16,10 @@ import (
 const (
 	// drillMark is the file that makes a data folder a drill's.
 	drillMark = "DRILL"
-	// DrillNotice tells a user that a node is a drill, and DrillCure what to do about it.
+	// DrillNotice tells a user that a node is a drill.
 	DrillNotice = "This is a drill. It pays nothing, and reaches no account system, rail, webhook or production store."
-	DrillCure   = "Stop it and delete its folder when you are done."
+	// DrillCure is what to do about it.
+	DrillCure = "Stop it and delete its folder when you are done."
 )
 
 // MarkDrill creates the data folder of a drill. It must be absent or empty, but for the mark of an attempt that failed early.
