@@ -42,6 +42,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/exporter/audit"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/authoring/modelfiles"
 	"github.com/payhub/payhub/hub/internal/cli"
 	"github.com/payhub/payhub/hub/internal/connect/rails"
 	"github.com/payhub/payhub/hub/internal/connect/systems"
@@ -158,4 +159,4 @@ func WithExporter[C any](kind string, sinks func(C) (func() audit.Sink, error)) 
 
 // WithFlows adds the BPMN, DMN, form and YAML workflow files in files. Nodes with the role hub deploy them at start. A process with the
 // id of a ready flow replaces that flow.
-func WithFlows(files fs.FS) Option { return Option{server.WithFlows(server.FlowsIn(files))} }
+func WithFlows(files fs.FS) Option { return Option{server.WithFlows(modelfiles.In(files))} }

@@ -32,7 +32,7 @@ var observed = []string{"internal/phee/current", "internal/phee/late", "internal
 // hubFolders are the folders of hub/internal, from the lowest to the highest.
 var hubFolders = []string{
 	"config", "records", "rules", "execution", "orders", "books", "clients", "authoring", "durability", "operators", "connect", "phee",
-	"dev", "server", "cli",
+	"dev", "validator", "server", "cli",
 }
 
 // hubFolder returns the row of a folder of hub/internal. It may import the folders below it, and some further packages.
@@ -162,15 +162,17 @@ var layers = []layer{
 	{"hub/internal/orders/jsonbody", []string{"hub/internal/orders/intake"}},
 	hubFolder("books"),
 	hubFolder("clients", "internal/auth"),
-	hubFolder("authoring", "engine"),
+	hubFolder("authoring", "engine", "internal/upgrade"),
 	{"hub/internal/authoring/lint", []string{"connectors", "engine/bpmn", "engine/dmn", "flows", "hub/internal/authoring", "internal/phee"}},
 	hubFolder("durability", "engine", "exporter", "internal/auth"),
 	{"hub/internal/operators/doctor", hubFolder("operators", "engine", "exporter", "internal/auth", "hub/internal/operators").allows},
 	hubFolder("operators", "engine/gateway/rest", "exporter/audit", "internal/auth"),
 	{"hub/internal/operators/action/migration", []string{"engine/bpmn", "engine/element", "engine/record", "internal/ops"}},
+	{"hub/internal/operators/rollout", hubFolder("operators", "engine/dataformat", "hub/internal/operators").allows},
 	hubFolder("connect"),
 	hubFolder("dev", "engine", "internal/auth", "internal/sim"),
 	hubFolder("phee", "engine/bpmn", "internal/auth", "internal/sim", "internal/upgrade"),
+	hubFolder("validator"),
 	hubFolder("server", "engine", "exporter", "internal"),
 	{"hub/internal/cli", []string{everything}},
 	cliPackage("kit", "actiontext"),

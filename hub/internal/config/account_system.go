@@ -40,14 +40,3 @@ func (l *Loaded) AccountSystemSettings(t tenant.Tenant) (settings map[string]any
 	delete(settings, "kind")
 	return settings, err
 }
-
-// accountSystemKinds returns the built-in kinds, then those of a custom binary.
-func (l *Loaded) accountSystemKinds() []string {
-	kinds := slices.Clone(tenant.BuiltInSystems)
-	for _, kind := range l.accountSystems {
-		if !slices.Contains(kinds, kind) {
-			kinds = append(kinds, kind)
-		}
-	}
-	return kinds
-}

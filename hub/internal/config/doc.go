@@ -4,4 +4,5 @@
 // settings.go is the only place that lists them.
 //
 // A setting of the node, its default and its validation belong here. The code that obeys the setting does not.
+// Package tenant has the settings of a tenant, and package validator judges them.
 package config

@@ -72,6 +72,9 @@ func (l *Loaded) Document() Document {
 	return d
 }
 
+// IsApplied reports whether the tenants are those of a document, and not those of the file.
+func (l *Loaded) IsApplied() bool { return l.applied }
+
 // WithDocument returns a validated copy of the configuration that has other tenants.
 func (l *Loaded) WithDocument(d Document) (*Loaded, error) {
 	next := *l

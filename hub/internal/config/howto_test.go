@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/server"
 )
 
 // What a how-to has people write into payhub.yaml is accepted as it stands there.
@@ -30,7 +31,7 @@ func TestConfigurationsOfHowtosAreAccepted(t *testing.T) {
 			if err := os.WriteFile(file, []byte(made.Replace(block)), 0o600); err != nil {
 				t.Fatal(err)
 			}
-			if _, err := config.Load(config.Sources{File: file}); err != nil {
+			if _, err := config.Load(config.Sources{File: file, Validate: server.ValidateTenants}); err != nil {
 				t.Errorf("%s, configuration %d: %v", filepath.Base(page), i+1, err)
 			}
 		}

@@ -46,8 +46,8 @@ type Sources struct {
 	Defaults map[string]any
 	// Simulators says that the command simulates a Mojaloop scheme for tenants that name none, as `payhub dev` does.
 	Simulators bool
-	// AccountSystems are the kinds of account system that a custom binary adds.
-	AccountSystems []string
+	// Validate judges the tenants' settings, here and in each [Loaded.WithDocument]. Without it they are only decoded.
+	Validate func(*Loaded) error
 	// Drill is the folder of a drill, or empty.
 	Drill string
 	// Warn is told what works but should be changed; nil means nobody is told.
@@ -67,8 +67,8 @@ type Loaded struct {
 	values     map[string]any
 	origin     map[string]string
 	simulators bool
-	// accountSystems are Sources.AccountSystems.
-	accountSystems []string
+	// validateTenants is Sources.Validate.
+	validateTenants func(*Loaded) error
 	// applied is true if the tenants are not those of the file.
 	applied bool
 }
@@ -76,8 +76,8 @@ type Loaded struct {
 // Load reads every source, refuses keys that do not exist and values that cannot be, and gives
 // the configuration in force. The error lists everything that is wrong, one line each.
 func Load(sources Sources) (*Loaded, error) {
-	loaded := &Loaded{values: map[string]any{}, origin: map[string]string{}, simulators: sources.Simulators, accountSystems: sources.AccountSystems}
-	loaded.Retired = map[string]string{}
+	loaded := &Loaded{values: map[string]any{}, origin: map[string]string{}, Retired: map[string]string{}}
+	loaded.simulators, loaded.validateTenants = sources.Simulators, sources.Validate
 	var wrong []error
 	for _, read := range []func(Sources) (layer, []error){defaults, file, zeebeEnvironment, environment, flags} {
 		found, errs := read(sources)

@@ -24,3 +24,6 @@ func (l *Loaded) ModelHosts() []string {
 
 // StatesLogin reports whether a source sets gateway.security.mode.
 func (l *Loaded) StatesLogin() bool { return l.values["gateway.security.mode"] != "" }
+
+// HasSimulators reports whether this is payhub dev, which simulates rails and a Mojaloop scheme.
+func (l *Loaded) HasSimulators() bool { return l.simulators }

@@ -84,6 +84,11 @@ func (l *Loaded) validate() error {
 	l.validateApprovals(refuse)
 	l.validateSchemeNames(refuse)
 	l.validatePlaintext(refuse)
+	if l.validateTenants != nil {
+		if err := l.validateTenants(l); err != nil {
+			wrong = append(wrong, fmt.Errorf("%s (from %s): %w", keyTenants, l.origin[keyTenants], err))
+		}
+	}
 	return errors.Join(wrong...)
 }
 
@@ -185,7 +190,6 @@ func (l *Loaded) validateChoices(refuse func(key, format string, args ...any)) {
 			refuse("exporters", "entry %d has no kind: write {kind: file, …}", i+1)
 		}
 	}
-	l.validateTenants(refuse)
 	l.validateRoleTenants(refuse)
 	l.validateCallbackURL(refuse)
 	l.validateConnectors(refuse)

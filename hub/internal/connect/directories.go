@@ -28,7 +28,20 @@ func (n Node) Directories(isMocked bool) (resolver.Set, error) {
 }
 
 func (n Node) openDirectory(tenantID string, c tenant.Beneficiaries, isMocked bool) (d resolver.Directory, err error) {
-	d = resolver.Directory{Programs: map[string]resolver.Program{}, BeneficiaryTypes: c.BeneficiaryTypes}
+	d, err = DirectoryOf(c)
+	if err != nil || c.URL == "" {
+		return d, err
+	}
+	if isMocked {
+		return resolver.Directory{}, nil
+	}
+	d.Adapter, err = n.openDirectoryAdapter(tenantID, c)
+	return d, err
+}
+
+// DirectoryOf validates a tenant's directory, and returns it without its adapter.
+func DirectoryOf(c tenant.Beneficiaries) (resolver.Directory, error) {
+	d := resolver.Directory{Programs: map[string]resolver.Program{}, BeneficiaryTypes: c.BeneficiaryTypes}
 	for _, p := range c.Programs {
 		if _, twice := d.Programs[p.ID]; twice {
 			return d, fmt.Errorf("the programme %q occurs twice", p.ID)
@@ -42,15 +55,7 @@ func (n Node) openDirectory(tenantID string, c tenant.Beneficiaries, isMocked bo
 		}
 		d.Programs[p.ID] = program
 	}
-	if c.URL != "" && isMocked {
-		return resolver.Directory{}, nil
-	}
-	if c.URL != "" {
-		if d.Adapter, err = n.openDirectoryAdapter(tenantID, c); err != nil {
-			return d, err
-		}
-	}
-	return d, d.Validate()
+	return d, d.Validate(c.URL != "")
 }
 
 func (n Node) openDirectoryAdapter(tenantID string, c tenant.Beneficiaries) (_ *resolver.Adapter, err error) {

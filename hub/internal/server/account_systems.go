@@ -60,9 +60,6 @@ func accountSystemHandlers(h *Host) ([]sdk.Handler, error) {
 	return append(h.phee.AccountSystemHandlers(readable), steps...), nil
 }
 
-// AccountSystemKinds returns the values of accountSystem.kind.
-func AccountSystemKinds() []string { return accountSystemKinds.names() }
-
 func hasAccountSystems(h *Host) bool { return h.dev || h.HasRole("connectors") }
 
 // CheckAccountSystem is [systems.Opener.Check] on a node that does not start.

@@ -10,6 +10,7 @@ import (
 	"github.com/payhub/payhub/exporter/elasticsearch"
 	"github.com/payhub/payhub/exporter/file"
 	"github.com/payhub/payhub/exporter/kafka"
+	"github.com/payhub/payhub/hub/internal/authoring/modelfiles"
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/connect"
@@ -43,7 +44,7 @@ func init() {
 		WithExporter("file", file.New),
 		WithExporter("kafka", kafka.Sinks),
 
-		WithFlows(readyFlows),
+		WithFlows(modelfiles.BuiltIn),
 	)
 }
 

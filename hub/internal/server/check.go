@@ -51,14 +51,13 @@ func CheckStart(ctx context.Context, loaded *config.Loaded, warn func(string)) e
 	}
 	checkNode(ctx, h, note, warn)
 	checkKeyFiles(loaded, note)
-	note("", checkTenantsOfFile(loaded))
 	if err := checkSafeStart(ctx, loaded); loaded.StatesLogin() {
 		note("", err)
 	} else if err != nil { // The file may be meant for payhub dev.
 		warn("payhub server would not start: " + err.Error())
 	}
 	if h.HasRole("hub") || h.HasRole("connectors") {
-		checkTenants(h, note)
+		checkConnections(h, note)
 		if !h.HasRole("gateway") && h.Hub.Gateway == "" {
 			warn("hub.gateway is empty and this node has no gateway of its own; a start needs one of the two")
 		}
@@ -113,7 +112,7 @@ func checkNode(ctx context.Context, h *Host, note func(key string, err error), w
 		}
 	}
 	if n.HasRole("connectors") || n.HasRole("hub") {
-		// The built-in schemes bind listeners, so checkTenants opens only their clients.
+		// The built-in schemes bind listeners, so checkConnections opens only their clients.
 		note("", openConnectors(h, func(k connectorKind) bool {
 			return k.scheme && k.keys == "" && n.HasRole("hub") || !k.scheme && n.HasRole("connectors")
 		}, func(string, Scheme) {}))
@@ -124,7 +123,8 @@ func checkNode(ctx context.Context, h *Host, note func(key string, err error), w
 	}
 }
 
-func checkTenants(h *Host, note func(key string, err error)) {
+// checkConnections opens the clients of the tenants' counterparts, which needs this machine's secrets and key files.
+func checkConnections(h *Host, note func(key string, err error)) {
 	n := h.node
 	_, err := h.phee.Wallets()
 	note("", err)
@@ -150,10 +150,6 @@ func checkTenants(h *Host, note func(key string, err error)) {
 	if n.HasRole("connectors") || n.HasRole("hub") {
 		_, err = h.rails()
 		note("", err)
-		_, err = payerLimits(h)
-		note("", err)
-		_, err = readGrants(h)
-		note("hub.tenants: ", err)
 	}
 	if n.HasRole("hub") {
 		tenants, err := tenantsOf(n, n.Hub.Tenants)

@@ -9,6 +9,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/operators/backoffice"
 	"github.com/payhub/payhub/hub/internal/operators/doctor"
 	"github.com/payhub/payhub/hub/internal/operators/doctor/examine"
+	"github.com/payhub/payhub/hub/internal/operators/rollout"
 	"github.com/payhub/payhub/internal/ops"
 )
 
@@ -16,7 +17,7 @@ import (
 type examiner struct {
 	*Host
 	store    *ops.Store
-	bindings *bindings
+	bindings *rollout.Rebinder
 }
 
 func (x examiner) examine(ctx context.Context, cluster *backoffice.Cluster) backoffice.Diagnosis {
@@ -27,13 +28,13 @@ func (x examiner) examine(ctx context.Context, cluster *backoffice.Cluster) back
 			return append(x.generations.root.expiries.Read(ctx), x.expiries.Read(ctx)...)
 		},
 		Reported: slices.Concat(
-			setupFindings(x.process), settingsFindings(x.node), x.overdueJobs(), lostRecords(x.node)),
+			setupFindings(x.process), x.generations.follower.Findings(), x.overdueJobs(), lostRecords(x.node)),
 		Checks: []examine.Check{x.outdatedFlows, func(ctx context.Context) []doctor.Finding { return driftFindings(ctx, x.process) }},
 	}
 	if x.bindings != nil {
 		opened := x.safeguards()
 		n.Payments = &examine.Payments{
-			Places: opened.Places, Rails: opened.Rails, Submissions: x.submissions(), BindingWarnings: x.bindings.warnings,
+			Places: opened.Places, Rails: opened.Rails, Submissions: x.submissions(), BindingWarnings: x.bindings.Warnings,
 		}
 	}
 	return n.Examine(ctx, cluster)

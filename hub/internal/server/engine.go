@@ -16,6 +16,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/durability/exporters"
 	"github.com/payhub/payhub/hub/internal/durability/logarchive"
 	"github.com/payhub/payhub/hub/internal/operators/doctor/examine"
+	"github.com/payhub/payhub/hub/internal/operators/rollout"
 	"github.com/payhub/payhub/hub/internal/server/telemetry"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/platform/failure"
@@ -99,7 +100,7 @@ func startEngine(ctx context.Context, p process, clock *processtest.Clock) (stor
 func answerMembers(p process, engine *enginenode.Node) {
 	calls := engine.Router().Calls()
 	calls.Handle(actuator.CallName, actuator.Answer(actuatorHandler(p)))
-	calls.Handle(fingerprintsCall, respondWithFingerprints(p))
+	calls.Handle(rollout.FingerprintsCall, respondWithFingerprints(p))
 	calls.Handle(exporters.SpansCall, Exporters.RespondWithSpans(p.Loaded))
 }
 

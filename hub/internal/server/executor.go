@@ -49,7 +49,7 @@ func executorHandlers(h *Host) ([]sdk.Handler, error) {
 	e.Receivables = returns.Collector{Engine: h.Client, Refunds: h.refunds, Debtors: debtors}
 	e.Due, e.Submissions = dueSettings(h), h.submissions()
 	rules.Limit(e, limits)
-	requireLease(e, &h.lease)
+	safeguards.RequireLease(e, &h.lease)
 	e.Rails = func(at payment.Place) (rail.Rail, bool) {
 		if r := rules.Rails.Find(at.Tenant, at.Rail); r != nil {
 			return r, true

@@ -4,18 +4,16 @@ import (
 	"context"
 	"errors"
 	"net/http"
-	"strconv"
 	"sync"
 	"sync/atomic"
 	"time"
 
-	"github.com/payhub/payhub/connectors/sdk/secret"
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/connect/sharedtoken"
 	"github.com/payhub/payhub/hub/internal/execution/ledgers"
+	"github.com/payhub/payhub/hub/internal/operators/rollout"
 	"github.com/payhub/payhub/hub/internal/records/deployed"
-	"github.com/payhub/payhub/hub/internal/records/settings"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/platform/retry"
 )
@@ -24,11 +22,8 @@ import (
 // While two generations overlap, they are like two nodes of a cluster. See docs/adr/0047-settings.md.
 type generation struct {
 	*Host
-	version settings.Version
 	// applied is nil if the settings are those of the node's file.
 	applied config.Document
-	// noneApplied is true while the last read of the history found it empty.
-	noneApplied atomic.Bool
 	// inUse is read-locked by each request and job in flight.
 	inUse sync.RWMutex
 }
@@ -52,13 +47,10 @@ type generations struct {
 	store          *ops.Store // may be nil
 	// wire starts the parts of a generation.
 	wire     func(context.Context, *Host) error
-	follower *follower
-	secrets  secret.Redactor
+	follower rollout.Follower
 	tokens   sharedtoken.Tokens
 
 	current atomic.Pointer[generation]
-	// behind is why the current generation may not have the latest settings; nil if it has them.
-	behind atomic.Pointer[error]
 	// guardedTenants decide which starts at the engine are payments. A gateway needs them before the first generation. It may be nil.
 	guardedTenants atomic.Pointer[tenant.Directory]
 
@@ -92,8 +84,7 @@ func startGenerations(ctx context.Context, p process, store *ops.Store, wire fun
 	})
 	p.onStop("workers and listeners", s.front.stopParts)
 	p.onClose(p.listeners.drain) // ends the long polls, which both would wait for
-	s.follower = &follower{generations: s}
-	if err := s.follower.start(ctx); err != nil {
+	if err := s.follow(ctx); err != nil {
 		return err
 	}
 	p.onWarnings(func() []string { return s.current.Load().listWarnings() })
@@ -104,7 +95,7 @@ func startGenerations(ctx context.Context, p process, store *ops.Store, wire fun
 func (p process) view() process {
 	n := &node{
 		Loaded: p.Loaded, lifecycle: &lifecycle{parent: p.lifecycle}, options: p.options, dev: p.dev, log: p.log, telemetry: p.telemetry,
-		devActuator: p.devActuator, generations: p.generations, file: p.file,
+		devActuator: p.devActuator, generations: p.generations,
 	}
 	l, w := *p.listeners, *p.workers
 	l.node, w.node = n, n
@@ -147,11 +138,11 @@ func (s *generations) dormantView(ctx context.Context, applied config.Document) 
 		return p, nil
 	}
 	if p.workers.client != nil { // a gateway alone calls no place, so it need not have the secrets
-		resolved, err := config.WithSecrets(ctx, secret.Func(s.readSecret), []any(applied))
+		resolved, err := s.follower.ResolveSecrets(ctx, applied)
 		if err != nil {
 			return p, err
 		}
-		applied = resolved.([]any)
+		applied = resolved
 	}
 	loaded, err := p.WithDocument(applied)
 	if err != nil {
@@ -162,20 +153,11 @@ func (s *generations) dormantView(ctx context.Context, applied config.Document) 
 	return p, errors.Join(rejoinScheme(s.root, p.Hub.Tenants), ledgers.CheckFiles(loaded))
 }
 
-// readSecret remembers the value, so that it can be removed from errors.
-func (s *generations) readSecret(ctx context.Context, name string) (string, error) {
-	value, err := s.root.Connectors.SecretSource().Secret(ctx, name)
-	quoted := strconv.Quote(value)
-	s.secrets.Add(value)
-	s.secrets.Add(quoted[1 : len(quoted)-1]) // as %q writes it
-	return value, err
-}
-
 // build returns a dormant generation. The caller swaps it in or discards it.
-func (s *generations) build(ctx context.Context, applied config.Document) (*generation, error) {
+func (s *generations) build(ctx context.Context, applied config.Document) (*rollout.Generation, error) {
 	p, err := s.dormantView(ctx, applied)
 	if err == nil && applied != nil {
-		err = s.follower.checkStoredLedgers(ctx, p.Loaded)
+		err = s.checkStoredLedgers(ctx, p.Loaded)
 	}
 	if err != nil {
 		return nil, err
@@ -185,7 +167,7 @@ func (s *generations) build(ctx context.Context, applied config.Document) (*gene
 		discard(h)
 		return nil, err
 	}
-	return &generation{Host: h, applied: applied}, nil
+	return s.describe(&generation{Host: h, applied: applied}), nil
 }
 
 func discard(h *Host) {

@@ -7,6 +7,7 @@ import (
 	"net/http"
 
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/hub/internal/operators/rollout"
 )
 
 // The listeners and the job streams stay open across a swap, and pass each request and job to the current generation.
@@ -29,7 +30,7 @@ func (s *generations) openFront() {
 	defer s.subscribing.Unlock()
 	g := s.current.Load()
 	for _, name := range g.workers.names {
-		if s.behind.Load() == nil || name == workerOperators {
+		if !s.follower.IsBehind() || name == workerOperators {
 			s.subscribe(name, g.workers.handlers[name])
 		}
 	}
@@ -68,7 +69,7 @@ func (s *generations) handler(key subscription) (_ sdk.Handler, release func()) 
 
 // postpone returns a handler that gives its jobs back without using up a retry.
 func postpone(jobType string, cause error) sdk.Handler {
-	busy := &sdk.Busy{After: rebuildInterval, Cause: cause}
+	busy := &sdk.Busy{After: rollout.RebuildInterval, Cause: cause}
 	never := func(context.Context, sdk.Job[struct{}]) sdk.Outcome[struct{}] { return sdk.NotSent[struct{}](busy) }
 	// The guard keeps the mark of an unknown outcome, which NotSent would clear.
 	return sdk.Handle(jobType, never).Guard(func(context.Context, int64) error { return busy })

@@ -6,6 +6,7 @@ import (
 
 	"github.com/payhub/payhub/hub/internal/clients/api"
 	"github.com/payhub/payhub/hub/internal/operators/console"
+	"github.com/payhub/payhub/hub/internal/operators/rollout"
 	"github.com/payhub/payhub/hub/internal/orders/inbox"
 	"github.com/payhub/payhub/hub/internal/orders/payroll"
 	"github.com/payhub/payhub/hub/internal/records/deployed"
@@ -67,7 +68,7 @@ type paymentParts struct {
 	api      *api.API
 	batches  *payroll.Service
 	inbox    *inbox.Inbox
-	bindings *bindings
+	bindings *rollout.Rebinder
 	// callbacks are the paths that the callback listener serves.
 	callbacks []string
 }

@@ -30,7 +30,7 @@ func TestSystemsOfTenantsHaveTheirLimits(t *testing.T) {
 		}
 	}
 	load := func(tenants ...any) (*config.Loaded, error) {
-		return config.Load(config.Sources{Defaults: map[string]any{"hub.tenants": tenants}})
+		return config.Load(config.Sources{Defaults: map[string]any{"hub.tenants": tenants}, Validate: ValidateTenants})
 	}
 	if _, err := load(tenant("green", "blnk", -1)); err == nil || !strings.Contains(err.Error(), "gsma.limits") {
 		t.Errorf("a negative limit: %v", err)

@@ -82,6 +82,6 @@ func addTenantParts(parts *backoffice.Dependencies, h *Host, payments *paymentPa
 		Client: h.Client, Suspense: safeguards.AccountsOf(h.Hub.Tenants).Suspense,
 	}
 	parts.Places.Directory, parts.Places.Rails, parts.Places.Submissions = *directory, rails, h.submissions()
-	parts.Admin.Settings, parts.Admin.Webhooks, parts.Admin.Orders = h.generations.follower, h.clients.Webhooks, h.clients.Orders
+	parts.Admin.Settings, parts.Admin.Webhooks, parts.Admin.Orders = &h.generations.follower, h.clients.Webhooks, h.clients.Orders
 	return nil
 }

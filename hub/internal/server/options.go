@@ -11,6 +11,7 @@ import (
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/exporter/audit"
+	"github.com/payhub/payhub/hub/internal/authoring/modelfiles"
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/connect/systems"
 	"github.com/payhub/payhub/hub/internal/durability/exporters"
@@ -25,7 +26,7 @@ var (
 	connectorKinds     = registry[connectorKind]{}
 	sinkKinds          = registry[exporters.Kind]{}
 	settingsKinds      = config.Kinds{AccountSystems: map[string]reflect.Type{}, Rails: map[string]reflect.Type{}}
-	flowSources        []Flows
+	flowSources        []modelfiles.Source
 )
 
 // Exporters are the kinds of exporter of this binary.
@@ -86,7 +87,7 @@ func WithExporter[C any](kind string, sinks func(C) (func() audit.Sink, error)) 
 }
 
 // WithFlows adds models that hubs deploy at start. They replace the processes of earlier options.
-func WithFlows(source Flows) Option {
+func WithFlows(source modelfiles.Source) Option {
 	return func() func() {
 		before := flowSources
 		flowSources = append(slices.Clip(before), source)

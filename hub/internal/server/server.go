@@ -70,9 +70,10 @@ type node struct {
 	// tenants is set once a hub watches their bindings, and rebound once it has reloaded them from that configuration.
 	tenants atomic.Pointer[tenant.Directory]
 	rebound atomic.Pointer[config.Loaded]
-	// These two are shared by all views of the node.
+	// unwatched has the last result of currentTenants on a node that is no hub.
+	unwatched atomic.Pointer[tenantsOfFile]
+	// generations is shared by all views of the node.
 	generations *generations
-	file        *fileWatch
 }
 
 // process has the parts that exist before those of the roles start, because the management listener reports on them.
@@ -90,7 +91,7 @@ func newProcess(o Options) process {
 		n.devActuator = &processtest.Actuator{Settings: n.Loaded, Log: n.log, Purger: o.purger, HasStarted: n.started.Load}
 	}
 	p := process{node: n, listeners: newListeners(n), cluster: &membership{}, workers: &workers{node: n}}
-	n.generations, n.file = &generations{root: p, durable: p, kept: map[any]any{}}, &fileWatch{}
+	n.generations = &generations{root: p, durable: p, kept: map[any]any{}}
 	return p
 }
 
@@ -127,9 +128,6 @@ func Run(ctx context.Context, o Options) error {
 }
 
 func run(ctx context.Context, o Options, start func(context.Context, process) error) (err error) {
-	if err := checkTenantsOfFile(o.Config); err != nil {
-		return err
-	}
 	p := newProcess(o)
 	n := p.node
 	defer p.listeners.close()

@@ -106,7 +106,7 @@ func (w *workers) health() http.Handler {
 			return nil
 		}
 		for _, name := range g.workers.names {
-			all = append(all, g.Client.NewWorker(g.workers.handlers[name], sdk.Redact(&g.generations.secrets)))
+			all = append(all, g.Client.NewWorker(g.workers.handlers[name], sdk.Redact(&g.generations.follower.Secrets)))
 		}
 		return all
 	})

@@ -47,7 +47,7 @@ func (g *handlerGroup) lookup(jobType string) func() sdk.Handler {
 // subscribeOnDemand starts the groups of the current generation that have jobs. If the engine cannot tell which do, it starts all.
 func (s *generations) subscribeOnDemand(ctx context.Context) {
 	w := s.current.Load().workers
-	if len(w.onDemand) == 0 || s.behind.Load() != nil {
+	if len(w.onDemand) == 0 || s.follower.IsBehind() {
 		return
 	}
 	reading, cancel := context.WithTimeout(ctx, demandTimeout)

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/payhub/payhub/engine/bpmn"
 	"github.com/payhub/payhub/flows/contract"
@@ -14,9 +13,6 @@ import (
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/internal/ops"
 )
-
-// hookCheckTimeout keeps a slow operations store from blocking the reload of a configuration file.
-const hookCheckTimeout = 10 * time.Second
 
 // checkHookProcesses rejects a BPMN file with a process that is faulty as the hook of a tenant.
 func checkHookProcesses(tenants *tenant.Directory, name string, content []byte) error {
@@ -42,9 +38,9 @@ func hookProcesses(t tenant.Tenant) []contract.HookCall {
 	return slices.DeleteFunc(t.AllHooks(), func(call contract.HookCall) bool { return call.Process == "" })
 }
 
-// checkNewHooks rejects the bindings that next adds, if the operations store has a faulty model for one. Running hooks stay, unless the
+// CheckNewHooks rejects the bindings that next adds, if the operations store has a faulty model for one. Running hooks stay, unless the
 // tenant's fees get other ids, which they may read.
-func checkNewHooks(ctx context.Context, store *ops.Store, current, next *tenant.Directory) error {
+func CheckNewHooks(ctx context.Context, store *ops.Store, current, next *tenant.Directory) error {
 	var wrong []error
 	for _, t := range next.All() {
 		before, _ := current.Get(t.ID)

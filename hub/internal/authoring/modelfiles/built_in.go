@@ -2,6 +2,7 @@ package modelfiles
 
 import (
 	"context"
+	"log/slog"
 	"slices"
 
 	"github.com/payhub/payhub/connectors/sdk"
@@ -9,9 +10,9 @@ import (
 	"github.com/payhub/payhub/internal/upgrade"
 )
 
-// keepUsersVersions removes each built-in flow from models whose latest version a user has deployed. That version may have a check
+// KeepUsersVersions removes each built-in flow from models whose latest version a user has deployed. That version may have a check
 // that the built-in flow lacks.
-func (d flowDeployer) keepUsersVersions(ctx context.Context, models []sdk.Resource) ([]sdk.Resource, error) {
+func KeepUsersVersions(ctx context.Context, client *sdk.Client, log *slog.Logger, models []sdk.Resource) ([]sdk.Resource, error) {
 	var ids []string
 	names := map[string]string{}
 	for _, f := range slices.Concat(flows.Catalogue(), flows.WithLegs()) {
@@ -23,13 +24,13 @@ func (d flowDeployer) keepUsersVersions(ctx context.Context, models []sdk.Resour
 	if len(ids) == 0 {
 		return models, nil
 	}
-	latest, err := sdk.LatestProcesses(ctx, d.client, ids...)
+	latest, err := sdk.LatestProcesses(ctx, client, ids...)
 	if err != nil {
 		return nil, err
 	}
 	models = slices.Clone(models)
 	for _, p := range slices.DeleteFunc(latest, upgrade.IsBuiltIn) {
-		d.node.log.Info("a user's version of a built-in flow stays in use, and is not upgraded", "flow", p.BpmnProcessId, "version", p.Version)
+		log.Info("a user's version of a built-in flow stays in use, and is not upgraded", "flow", p.BpmnProcessId, "version", p.Version)
 		models = slices.DeleteFunc(models, func(r sdk.Resource) bool { return r.Name == names[p.BpmnProcessId] })
 	}
 	return models, nil

@@ -120,7 +120,7 @@ cases:
 
 func TestAFailingCaseWithSettingsSaysWhy(t *testing.T) {
 	const sweep = `tenants: {greenbank: {flows: {rail-collection: merchant-sweep}, accounts: {shop: {balance: 0 USD}}, ` +
-		`rails: [{id: wallets, kind: http}], payerLimits: [{period: day, amount: "1", currency: USD}]}}, ` +
+		`rails: [{id: wallets, kind: http, url: "https://w.example"}], payerLimits: [{period: day, amount: "1", currency: USD}]}}, ` +
 		`payment: {payerRail: wallets, payeeTenant: greenbank, payee: "ACCOUNT_ID:shop"}, `
 	cases := [][2]string{
 		{sweep + `expect: {started: [{state: COMMITTED}]}`, "note: the started payment sweep is ABORTED (LIMIT_EXCEEDED"},
@@ -132,7 +132,6 @@ func TestAFailingCaseWithSettingsSaysWhy(t *testing.T) {
 		{`expect: {asks: [release]}`, "the open questions are [], want [release]"},
 		{`variables: {rate: 2}, expect: {state: COMMITTED}`, "without the variable rate"},
 		{`steps: [pay: {amount: 5000 USD}], expect: {payments: [COMMITTED]}`, "the payments are [COMMITTED ABORTED], want [COMMITTED]"},
-		{`tenants: {greenbank: {payerLimits: [{period: year}]}}, expect: {state: COMMITTED}`, "a hub would not start with these settings"},
 		{`tenants: {greenbank: {hooks: {payer: {fees: {decision: none}}}}}, expect: {state: COMMITTED}`, `the decision "none" is not deployed`},
 	}
 	source := "settings: init\npayment: {amount: 10 USD}\ncases:\n"
@@ -149,6 +148,7 @@ func TestAFailingCaseWithSettingsSaysWhy(t *testing.T) {
 
 func TestInvalidSettingsAreRejectedWithTheirCause(t *testing.T) {
 	for setup, want := range map[string]string{
+		"settings: init, tenants: {greenbank: {payerLimits: [{period: year}]}}": "period must be",
 		"settings: none.yaml":                              "none.yaml cannot be read",
 		"settings: init, tenants: {redbank: {routes: []}}": `the settings have no tenant "redbank"`,
 		"settings: init, tenants: {bluebank: {rutes: []}}": "rutes",

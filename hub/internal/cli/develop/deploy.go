@@ -15,8 +15,8 @@ import (
 	"github.com/payhub/payhub/engine/gatewaypb"
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/hub/internal/authoring/lint"
+	"github.com/payhub/payhub/hub/internal/authoring/modelfiles"
 	"github.com/payhub/payhub/hub/internal/cli/kit"
-	"github.com/payhub/payhub/hub/internal/server"
 )
 
 // PlaceholderDFSP stands for the tenant in the name and the content of a model.
@@ -132,7 +132,7 @@ func readResources(what string, paths []string, dfsp string) (list []Resource, e
 	for _, path := range paths {
 		before := len(list)
 		err := filepath.WalkDir(path, func(file string, entry fs.DirEntry, err error) error {
-			if err != nil || entry.IsDir() || file != path && !server.IsModel(file) {
+			if err != nil || entry.IsDir() || file != path && !modelfiles.IsModel(file) {
 				return err
 			}
 			content, err := os.ReadFile(file)

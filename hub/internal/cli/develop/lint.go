@@ -82,9 +82,6 @@ func CheckSettings(files []lint.File, settings string) error {
 	if err != nil {
 		return kit.Failed("lint", "--settings: "+err.Error(), "")
 	}
-	if _, err := tenant.New(loaded.Hub.Tenants...); err != nil {
-		return kit.Failed("lint", "--settings: "+err.Error(), "")
-	}
 	granted, fixed := map[string][]string{}, map[string][]string{}
 	var tenants []lint.Tenant
 	var pinned []string

@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/hub/internal/authoring/modelfiles"
 	"github.com/payhub/payhub/hub/internal/authoring/scenario"
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/server"
@@ -49,9 +50,9 @@ func Read(path string) (*Folder, error) {
 			return nil, err
 		}
 	}
-	f.Models, err = server.ReadTree(os.DirFS(dir), func(name string) bool {
+	f.Models, err = modelfiles.ReadTree(os.DirFS(dir), func(name string) bool {
 		absolute, _ := filepath.Abs(filepath.Join(dir, name))
-		return server.IsModel(name) && !slices.Contains(names, name) && f.settings[absolute] == nil
+		return modelfiles.IsModel(name) && !slices.Contains(names, name) && f.settings[absolute] == nil
 	})
 	return f, err
 }
@@ -88,9 +89,9 @@ func Beside(paths []string) (suites []string, err error) {
 	return slices.Compact(suites), nil
 }
 
-// find returns the paths of the files that [server.ReadTree] would read.
+// find returns the paths of the files that [modelfiles.ReadTree] would read.
 func find(files fs.FS, wanted func(name string) bool) (names []string, err error) {
-	_, err = server.ReadTree(files, func(name string) bool {
+	_, err = modelfiles.ReadTree(files, func(name string) bool {
 		if wanted(name) {
 			names = append(names, name)
 		}
@@ -134,14 +135,14 @@ func (f *Folder) load(dir, name string) (_ *config.Loaded, err error) {
 
 // LoadSettings ignores the environment, so that a case has the same result on every machine.
 func LoadSettings(path string) (*config.Loaded, error) {
-	return config.Load(config.Sources{File: path, AccountSystems: server.AccountSystemKinds()})
+	return config.Load(config.Sources{File: path, Validate: server.ValidateTenants})
 }
 
 // Run runs every case with the binary's flows and the folder's models, and reports the coverage of the latter.
 func (f *Folder) Run(ctx context.Context) (*scenario.Report, error) {
-	models, err := server.LayeredFlows(true)
+	models, err := server.Flows(true)
 	if err != nil {
 		return nil, err
 	}
-	return scenario.Run(ctx, server.WireScenario, server.ReplaceModels(models, f.Models), server.ProcessIDs(f.Models...), f.Files)
+	return scenario.Run(ctx, server.WireScenario, modelfiles.Replace(models, f.Models), modelfiles.ProcessIDs(f.Models...), f.Files)
 }

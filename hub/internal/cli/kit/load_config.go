@@ -18,7 +18,7 @@ func (a *App) LoadSources(c *cobra.Command, s config.Sources) (*config.Loaded, e
 		s.File = a.Env("PAYHUB_CONFIG")
 	}
 	s.Environ, s.Flags = a.Environ, c.Flags()
-	s.Warn, s.AccountSystems = a.Warn, server.AccountSystemKinds()
+	s.Warn, s.Validate = a.Warn, server.ValidateTenants
 	loaded, err := config.Load(s)
 	if err != nil {
 		return nil, Usage("configuration", err.Error(), "payhub config show prints every key; docs/reference/configuration.md explains them")

@@ -1,13 +1,6 @@
 package tenant
 
-import (
-	"strings"
-	"testing"
-
-	"github.com/payhub/payhub/hub/internal/config"
-	"github.com/payhub/payhub/hub/internal/config/tenant"
-	"github.com/payhub/payhub/internal/platform/failure"
-)
+import "testing"
 
 func TestTenantsBeyondTheLimitCanStayButNotGrow(t *testing.T) {
 	for _, c := range []struct {
@@ -20,16 +13,8 @@ func TestTenantsBeyondTheLimitCanStayButNotGrow(t *testing.T) {
 		{maxTenants + 4, maxTenants + 5, true},
 		{maxTenants + 6, maxTenants + 5, false},
 	} {
-		if err := checkTenantCount(c.count, c.inForce); (err == nil) != c.accepted {
+		if err := CheckCount(c.count, c.inForce); (err == nil) != c.accepted {
 			t.Errorf("%+v: %v", c, err)
 		}
-	}
-}
-
-func TestANodeDoesNotStartWithTooManyTenants(t *testing.T) {
-	var c config.Loaded
-	c.Hub.Tenants = make([]tenant.Tenant, maxTenants+1)
-	if err := run(t.Context(), Options{Config: &c}, nil); !failure.IsUsage(err) || !strings.Contains(err.Error(), "at most 1000") {
-		t.Errorf("got %v", err)
 	}
 }

@@ -21,7 +21,7 @@ type Directory struct {
 
 // New validates the tenants and returns their directory, in which Scheme and ConflictStatus have their defaults. The order is kept.
 func New(tenants ...Tenant) (*Directory, error) {
-	if err := checkAll(tenants); err != nil {
+	if err := validate(tenants); err != nil {
 		return nil, err
 	}
 	d, all := &Directory{index: map[string]int{}}, slices.Clone(tenants)

@@ -106,6 +106,9 @@ func (r Rail) validate(reject rejecter) {
 	if r.Kind == "" {
 		reject("rail %q has no kind: use http, mpesa, mtn, gsma, iso20022 or a kind of your own binary", r.ID)
 	}
+	if r.Kind == "http" && r.URL == "" {
+		reject("rail %q has no url: name its adapter's address, such as https://bank.example/payhub", r.ID)
+	}
 	if r.PollEvery != 0 && r.PollEvery < time.Millisecond || r.MaxPending != 0 && r.MaxPending < time.Millisecond {
 		reject("rail %q has an invalid pollEvery or maxPending: write it as 5s", r.ID)
 	}

@@ -94,6 +94,9 @@ func (a AccountSystem) validate(name string, reject rejecter) {
 	if a.Kind != "fineract" && len(a.PaymentTypes)+len(a.ClearingAccounts) > 0 {
 		reject("it has %s.paymentTypes or clearingAccounts, which only the kind fineract reads", name)
 	}
+	if _, err := loadZone(a.TimeZone); err != nil && a.Kind == "fineract" {
+		reject("%s.timeZone is %q: must be a time zone such as Africa/Nairobi", name, a.TimeZone)
+	}
 	if a.Kind != "fineract" && a.AttributesTable != "" {
 		reject("it has %s.attributesTable, which only the kind fineract reads", name)
 	}

@@ -23,19 +23,23 @@ var idForm = regexp.MustCompile(`^[A-Za-z0-9_.-]{1,31}$`)
 // maxCollectionRepeats bounds the reads of each repeat, which looks at all earlier ones.
 const maxCollectionRepeats = 100
 
-func checkAll(tenants []Tenant) error {
+// validate applies the rules that need only the tenants' own settings. The error has a line for each finding.
+func validate(tenants []Tenant) error {
+	var wrong []error
 	ids := IDs(tenants)
 	for i, t := range tenants {
+		reject := func(format string, args ...any) {
+			wrong = append(wrong, fmt.Errorf("tenant %q: %s", t.ID, fmt.Sprintf(format, args...)))
+		}
 		if slices.Contains(ids[:i], t.ID) {
-			return fmt.Errorf("tenant %q occurs twice (remove one)", t.ID)
+			reject("it occurs twice (remove one)")
 		}
-		err := t.check(ids)
-		t.ValidateKeys(func(format string, args ...any) { err = cmp.Or(err, fmt.Errorf(format, args...)) })
-		if err != nil {
-			return fmt.Errorf("tenant %q: %w", t.ID, err)
+		if err := t.check(ids); err != nil {
+			reject("%v", err)
 		}
+		t.validateKeys(reject)
 	}
-	return nil
+	return errors.Join(wrong...)
 }
 
 func (t Tenant) check(ids []string) error {
@@ -65,8 +69,8 @@ func checkCurrencies(setting string, accounts map[string]string) error {
 	return nil
 }
 
-// ValidateKeys calls reject for each invalid value.
-func (t Tenant) ValidateKeys(reject rejecter) {
+// validateKeys calls reject for each invalid value.
+func (t Tenant) validateKeys(reject rejecter) {
 	choice := func(name, have string, choices ...string) {
 		if have != "" && !slices.Contains(choices, have) {
 			reject("%s is %q: must be %s", name, have, strings.Join(choices, ", "))

@@ -7,53 +7,53 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/authoring/deployment"
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/records/settings"
-	"github.com/payhub/payhub/internal/auth/guard"
 	"github.com/payhub/payhub/internal/platform/retry"
 )
 
 // Propose implements admin.SettingsService. It calls no address of the document, which has not been approved yet.
-func (f *follower) Propose(ctx context.Context, c settings.Change) (settings.Change, error) {
-	if demoOf(f.root.node) != nil {
+func (f *Follower) Propose(ctx context.Context, c settings.Change) (settings.Change, error) {
+	if f.node.IsDemo {
 		return c, f.reject(errors.New("the demo's tenants are fixed, so that it reaches no real place: use payhub dev without --demo"))
 	}
 	next, _, err := config.ParseDocument("the document", []byte(c.Document))
 	if err != nil {
 		return c, f.reject(err)
 	}
-	if err := next.CheckSecrets(settingsKinds); err != nil {
+	if err := next.CheckSecrets(f.node.Kinds); err != nil {
 		return c, f.reject(err)
 	}
-	if err := next.CheckReferences(settingsKinds); err != nil {
+	if err := next.CheckReferences(f.node.Kinds); err != nil {
 		return c, f.reject(err)
 	}
 	history, err := f.History(ctx)
 	if err != nil {
 		return c, err
 	}
-	base, err := f.read(ctx, history.Latest())
+	base, err := f.Read(ctx, history.Latest())
 	if err != nil {
 		return c, err
 	}
 	if base == nil {
-		base = f.current.Load().document()
+		base = f.current.Load().Document()
 	}
-	if err := checkTenantCount(len(next), len(base)); err != nil {
+	if err := tenant.CheckCount(len(next), len(base)); err != nil {
 		return c, f.reject(err)
 	}
 	c.Base, c.Document = history.Latest().Number, next.String()
 	if err := settings.CheckSize(c.Document); err != nil {
 		return c, f.reject(err)
 	}
-	if c.Diff = base.Diff(next, settingsKinds); len(c.Diff) == 0 {
+	if c.Diff = base.Diff(next, f.node.Kinds); len(c.Diff) == 0 {
 		c.Diff = []string{"no value changes"}
 	}
 	if c.AllowMove {
 		c.Diff = append(c.Diff, "! places with open payments may get another address")
 	}
-	moved := base.MovedSecrets(next, settingsKinds)
+	moved := base.MovedSecrets(next, f.node.Kinds)
 	if len(moved) > 0 && !c.AllowMove {
 		const fix = "give that host a secret of its own, or use --allow-move if it may have this one"
 		return c, f.reject(fmt.Errorf("%s: %s", strings.Join(moved, ", and "), fix))
@@ -67,7 +67,7 @@ func (f *follower) Propose(ctx context.Context, c settings.Change) (settings.Cha
 type documentCheck func(ctx context.Context, next config.Document, allowMove bool) error
 
 // check runs a check that resolves a document's secrets, and rejects the document with an error that has none of them.
-func (f *follower) check(ctx context.Context, d config.Document, allowMove bool, run documentCheck) error {
+func (f *Follower) check(ctx context.Context, d config.Document, allowMove bool, run documentCheck) error {
 	if err := run(ctx, d, allowMove); err != nil {
 		return f.reject(errors.New(f.explain(ctx, d, allowMove, err)))
 	}
@@ -75,52 +75,47 @@ func (f *follower) check(ctx context.Context, d config.Document, allowMove bool,
 }
 
 // checkOffline makes the checks of `payhub config show`, and those against what is deployed and what is open.
-func (f *follower) checkOffline(ctx context.Context, next config.Document, allowMove bool) error {
-	p, err := f.dormantView(ctx, next)
+func (f *Follower) checkOffline(ctx context.Context, d config.Document, allowMove bool) error {
+	next, err := f.node.Inspect(ctx, d)
 	if err != nil {
 		return err
 	}
-	if err := p.CheckUpToDate(); err != nil {
-		return err
+	defer next.Discard()
+	if f.current.Load() == nil { // a node that is starting has no settings to compare them with
+		return nil
 	}
-	for i := range p.Hub.Tenants {
-		p.Hub.Tenants[i].Mojaloop.ConnectionManager.URL = "" // its client would fetch keys
-	}
-	h := newHost(p, nil)
-	defer discard(h)
-	var wrong []error
-	checkTenants(h, func(key string, err error) {
-		if err != nil {
-			wrong = append(wrong, fmt.Errorf("%s%w", key, err))
-		}
-	})
-	if len(wrong) > 0 || f.current.Load() == nil { // a node that is starting has no settings to compare them with
-		return errors.Join(wrong...)
-	}
-	return f.checkTransition(ctx, h, allowMove)
+	return f.checkTransition(ctx, next, allowMove)
 }
 
 // checkTransition rejects settings that would strand open payments, or whose flows and hooks could not run.
-func (f *follower) checkTransition(ctx context.Context, next *Host, allowMove bool) error {
-	current := f.current.Load()
-	tenants, err := tenantsOf(next.node, next.Hub.Tenants)
+func (f *Follower) checkTransition(ctx context.Context, next *Generation, allowMove bool) error {
+	current, store := f.current.Load(), f.node.Store
+	if current.Starter == nil { // Only a hub applies settings. Another node gets here to explain why it cannot build them.
+		return nil
+	}
+	before, err := current.Tenants()
 	if err != nil {
 		return err
 	}
-	wrong := []error{checkStranding(ctx, f.store, current.Host, next, allowMove), checkNewHooks(ctx, f.store, current.tenants.Load(), tenants)}
-	wrong = append(wrong, checkNewGrants(current.Host, next, func(_ string, g tenant.Grant) error {
-		return checkGrantedProcess(ctx, current.Host, g)
-	}))
-	wrong = append(wrong, checkRemovedGrants(ctx, f.store, current.Host, next))
-	planned := &bindings{tenants: tenants, store: f.store, starter: current.starter}
-	for _, warning := range planned.addedWarnings(ctx, current.listWarnings()) {
+	after, err := next.Tenants()
+	if err != nil {
+		return err
+	}
+	wrong := []error{
+		checkStranding(ctx, store, current, next, allowMove),
+		deployment.CheckNewHooks(ctx, store, before, after),
+		checkNewGrants(current, next, func(_ string, g tenant.Grant) error { return checkGrantedProcess(ctx, current.Starter, g) }),
+		checkRemovedGrants(ctx, store, current, next),
+	}
+	planned := deployment.Bindings{Tenants: after, Store: store, Starter: current.Starter}
+	for _, warning := range planned.AddedWarnings(ctx, current.Warnings()) {
 		wrong = append(wrong, errors.New(warning))
 	}
 	return errors.Join(wrong...)
 }
 
 // Apply implements admin.SettingsService. It first builds the settings for a trial, which opens their ledgers.
-func (f *follower) Apply(ctx context.Context, action contract.OperatorAction, c settings.Change) (settings.Version, error) {
+func (f *Follower) Apply(ctx context.Context, action contract.OperatorAction, c settings.Change) (settings.Version, error) {
 	history, err := f.History(ctx)
 	if err != nil {
 		return settings.Version{}, err
@@ -148,27 +143,25 @@ func (f *follower) Apply(ctx context.Context, action contract.OperatorAction, c 
 }
 
 // recordApplied puts the diff into an access record, because exporters mask the variables of the action.
-func (f *follower) recordApplied(v settings.Version, c settings.Change) {
-	if g := f.root.listeners.access.Guard; g != nil {
-		g.Trail.RecordChange(v.By, fmt.Sprintf("settings version %d applied by action %s", v.Number, v.Action), guard.Effect{Changes: c.Diff})
-	}
+func (f *Follower) recordApplied(v settings.Version, c settings.Change) {
+	f.node.Audit(v.By, fmt.Sprintf("settings version %d applied by action %s", v.Number, v.Action), c.Diff)
 }
 
-func (f *follower) try(ctx context.Context, next config.Document, allowMove bool) error {
-	trial, err := f.build(ctx, next)
+func (f *Follower) try(ctx context.Context, next config.Document, allowMove bool) error {
+	trial, err := f.node.Build(ctx, next)
 	if err != nil {
 		return err
 	}
-	defer discard(trial.Host)
-	if err := f.checkTransition(ctx, trial.Host, allowMove); err != nil {
+	defer trial.Discard()
+	if err := f.checkTransition(ctx, trial, allowMove); err != nil {
 		return err
 	}
-	return checkNewGrants(f.current.Load().Host, trial.Host, func(tenant string, g tenant.Grant) error {
-		return checkGrantedAccount(ctx, trial.Host, tenant, g)
+	return checkNewGrants(f.current.Load(), trial, func(id string, g tenant.Grant) error {
+		return checkGrantedAccount(ctx, trial, id, g)
 	})
 }
 
 // reject is for errors that quote no resolved value. It must not redact them: a caller could then test guesses of a secret.
-func (f *follower) reject(cause error) error {
+func (f *Follower) reject(cause error) error {
 	return fmt.Errorf("%w: %s", settings.ErrRejected, cause.Error())
 }

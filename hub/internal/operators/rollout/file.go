@@ -6,79 +6,58 @@ import (
 	"fmt"
 	"os"
 	"strings"
-	"sync/atomic"
 	"time"
 
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/hub/internal/operators/doctor"
+	"github.com/payhub/payhub/internal/platform/retry"
 )
 
 // configPoll is how often the configuration file is read. Polling also works for a Kubernetes ConfigMap, which is replaced by a link.
 const configPoll = 250 * time.Millisecond
 
-// onFileChange calls reload when the configuration file has changed, and once at first, because it may have changed since the node
-// read it. A content counts once two reads have seen it, so a file that is being written is not used.
-func onFileChange(n *node, reload func()) {
-	if n.options.ConfigFile == "" {
-		return
-	}
-	var seen, loaded []byte
-	n.poll(configPoll, func(context.Context) {
-		now, err := os.ReadFile(n.options.ConfigFile)
-		if err == nil && bytes.Equal(now, seen) && !bytes.Equal(now, loaded) {
-			loaded = now
-			reload()
+// WatchFile returns a loop that calls reload when a configuration file has changed, and once at first, because it may have changed since
+// the node read it. A content counts once two reads have seen it, so a file that is being written is not used.
+func WatchFile(name string, reload func()) func(context.Context) {
+	return func(ctx context.Context) {
+		var seen, loaded []byte
+		for name != "" && retry.Sleep(ctx, configPoll) {
+			now, err := os.ReadFile(name)
+			if err == nil && bytes.Equal(now, seen) && !bytes.Equal(now, loaded) {
+				loaded = now
+				reload()
+			}
+			seen = now
 		}
-		seen = now
-	})
+	}
 }
-
-// fileWatch has the latest reading of the configuration file; nil before the first.
-type fileWatch = atomic.Pointer[fileReading]
 
 type fileReading struct {
-	config *config.Loaded
-	err    error
+	started, config *config.Loaded
+	err             error
 }
 
-// watchFile reloads the roles, and reports the edits of the configuration file that are not in force.
-func watchFile(p process) {
-	p.onWarnings(func() (list []string) {
-		for _, finding := range settingsFindings(p.node) {
-			list = append(list, finding.Problem+" "+finding.Fix)
-		}
-		return list
-	})
-	onFileChange(p.node, func() {
-		loaded, err := p.options.Reload()
-		if err == nil {
-			err = p.listeners.access.SetRoles(loaded.Gateway.Security.Roles)
-		}
-		p.file.Store(&fileReading{loaded, err})
-		if !p.HasRole("hub") {
-			_, _ = currentTenants(p.generations.node()) // it reloads the bindings, and a hub reports invalid ones
-		}
-		for _, finding := range fileFindings(p.node) {
-			p.log.Warn(finding.Problem + " " + finding.Fix)
-		}
-	})
+// NoteFile records a reading of the configuration file, and returns the edits that are not in force. started is the node's first reading.
+func (f *Follower) NoteFile(started, loaded *config.Loaded, err error) []doctor.Finding {
+	f.file.Store(&fileReading{started, loaded, err})
+	return f.fileFindings()
 }
 
-// settingsFindings lists the settings that are written or applied, but not in force on this node.
-func settingsFindings(n *node) []doctor.Finding {
-	findings := fileFindings(n)
-	if cause := n.generations.behind.Load(); cause != nil {
+// Findings lists the settings that are written or applied, but not in force on this node.
+func (f *Follower) Findings() []doctor.Finding {
+	findings := f.fileFindings()
+	if cause := f.behind.Load(); cause != nil {
 		findings = append(findings, settingsFinding(doctor.Error, "Fix the cause, or run payhub config rollback.",
 			"The node accepts no payments, because it lacks the latest settings: %v.", *cause))
-	} else if g := n.generations.current.Load(); g != nil && len(g.Hub.Tenants) > 0 && g.lease.Lost() {
+	} else if g := f.current.Load(); g != nil && len(g.Settings.Hub.Tenants) > 0 && g.Lease.Lost() {
 		findings = append(findings, settingsFinding(doctor.Error, "Check that every partition has a leader which the node can reach.",
 			"The node cannot read the settings from the log. It accepts no payments, unless it is still on its file."))
 	}
 	return findings
 }
 
-func fileFindings(n *node) (findings []doctor.Finding) {
-	file := n.file.Load()
+func (f *Follower) fileFindings() (findings []doctor.Finding) {
+	file := f.file.Load()
 	if file == nil {
 		return nil
 	}
@@ -86,14 +65,14 @@ func fileFindings(n *node) (findings []doctor.Finding) {
 		return []doctor.Finding{settingsFinding(doctor.Error, "Correct the file before the node restarts.",
 			"The configuration file is invalid, so none of its edits is in force: %v.", file.err)}
 	}
-	started, written := n.generations.root.Loaded, file.config.Document()
+	started, written := file.started, file.config.Document()
 	pending := started.NeedRestart(file.config)
-	switch g := n.generations.current.Load(); {
+	switch g := f.current.Load(); {
 	case g == nil:
-	case g.applied == nil:
+	case g.Applied == nil:
 		pending = append(pending, started.Document().WithBindingsOf(written).ChangedPaths(written)...)
 	default:
-		if ignored := g.applied.ChangedPaths(written); len(ignored) > 0 {
+		if ignored := g.Applied.ChangedPaths(written); len(ignored) > 0 {
 			findings = append(findings, settingsFinding(doctor.Warning, "Run payhub config apply with the file, or bring the file up to date.",
 				"The file's hub.tenants is not in force: version %d is, which differs in %s.", g.version.Number, firstFew(ignored)))
 		}

@@ -1,17 +1,25 @@
+// Package rollout puts the tenants' settings in force on a node. It follows their versions in the log, checks a change against what is
+// deployed and what is open, and reports settings that are written but not in force. See docs/adr/0047-settings.md.
 package rollout
 
 import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
+	"sync/atomic"
 	"time"
 
+	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/connectors/sdk/secret"
 	"github.com/payhub/payhub/engine/dataformat"
 	"github.com/payhub/payhub/hub/internal/config"
+	"github.com/payhub/payhub/hub/internal/config/tenant"
+	"github.com/payhub/payhub/hub/internal/execution/places"
+	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/internal/records/settings"
-	"github.com/payhub/payhub/internal/platform/failure"
-	"github.com/payhub/payhub/internal/platform/network"
+	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/platform/retry"
 )
 
@@ -19,95 +27,126 @@ const (
 	settingsTimeout = 3 * time.Second
 	// rereadInterval is the pause after a failed read. It is short, because new payments wait for the next one.
 	rereadInterval = 100 * time.Millisecond
-	// rebuildInterval is the pause after settings could not be built, for example for a missing secret.
-	rebuildInterval = 5 * time.Second
+	// RebuildInterval is the pause after settings could not be built, for example for a missing secret.
+	RebuildInterval = 5 * time.Second
 )
 
 var errUnread = errors.New("they have not been read from the log yet")
 
-// follower keeps a node on the latest version of the tenants' settings. It implements admin.SettingsService.
-type follower struct {
-	*generations
+// Generation is what a node has built from one version of the settings. It has no effect on the node before Activate.
+type Generation struct {
+	Settings *config.Loaded
+	// Applied is nil if the settings are those of the node's file.
+	Applied config.Document
+	// Document returns the settings that the generation runs, with the bindings that it has reloaded.
+	Document func() config.Document
+	Lease    *settings.Lease
+	Tenants  func() (*tenant.Directory, error)
+	Rails    func() (places.Set, error)
+	// AccountSystem returns nil for a built-in ledger that this node has not opened.
+	AccountSystem func(tenant string) (ams.System, error)
+	// Starter is nil unless the generation has been built for the role hub.
+	Starter           *intake.Starter
+	Warnings          func() []string
+	Activate, Discard func()
+
+	version settings.Version
+	// noneApplied is true while the last read of the history found it empty.
+	noneApplied atomic.Bool
+}
+
+// Version returns the number of the version; 0 for the node's file.
+func (g *Generation) Version() int { return g.version.Number }
+
+// Node is what a follower needs of its node.
+type Node struct {
+	// Build returns the generation of a document, or of the node's file if that is nil.
+	Build func(context.Context, config.Document) (*Generation, error)
+	// Inspect is like Build, but calls no address of the document. The result cannot be activated.
+	Inspect func(context.Context, config.Document) (*Generation, error)
+	// Resume starts the workers and listeners that the current generation needs.
+	Resume func()
+	// Remote is the client of hub.gateway; nil if the node uses its own gateway.
+	Remote  *sdk.Client
+	Store   *ops.Store // may be nil
+	Kinds   config.Kinds
+	Secrets secret.Provider
+	// IsDemo forbids every change.
+	IsDemo bool
+	// Audit records a change in the audit stream.
+	Audit  func(by, what string, changes []string)
+	Logger *slog.Logger
+}
+
+// Follower keeps a node on the latest version of the tenants' settings. It implements admin.SettingsService. Before Start, only the
+// methods that report on it may be called.
+type Follower struct {
 	settings.Log
+	node Node
+
+	current atomic.Pointer[Generation]
+	// behind is why the current generation may not have the latest settings; nil if it has them.
+	behind atomic.Pointer[error]
+	// file is the latest reading of the configuration file; nil before the first.
+	file atomic.Pointer[fileReading]
+	// Secrets has the values that have been resolved, so that they can be removed from errors.
+	Secrets secret.Redactor
 	// turn is held while a generation is built or swapped. It is a channel so that the wait can be cancelled.
 	turn chan struct{}
 	// isRaised is true once the cluster is known to write a data format that this version does.
 	isRaised bool
 }
 
-// start starts the first generation. If the latest settings cannot be read or built, the node starts on its file, takes no jobs and
-// accepts no payments until they can. A node whose file has no tenants serves none, whatever has been applied.
-func (f *follower) start(ctx context.Context) error {
-	p := f.root
-	if len(p.Hub.Tenants) == 0 {
-		return f.startOnFile(ctx)
-	}
-	if err := f.connect(); err != nil {
-		return err
-	}
-	f.turn = make(chan struct{}, 1)
+// Current returns the generation in force; nil before the first.
+func (f *Follower) Current() *Generation { return f.current.Load() }
+
+// IsBehind reports whether the current generation may lack the latest settings.
+func (f *Follower) IsBehind() bool { return f.behind.Load() != nil }
+
+// Start activates the first generation, and returns the loop that follows the log. If the latest settings cannot be read or built, the
+// node starts on its file, takes no jobs and accepts no payments until they can.
+func (f *Follower) Start(ctx context.Context, log settings.Log, node Node) (follow func(context.Context), _ error) {
+	f.Log, f.node, f.turn = log, node, make(chan struct{}, 1)
 	f.behind.Store(&errUnread)
 	readAt := time.Now()
 	pause := f.catchUp(ctx)
 	if f.current.Load() == nil {
-		if err := f.startOnFile(ctx); err != nil {
-			return err
+		if err := f.StartOnFile(ctx, node); err != nil {
+			return nil, err
 		}
 		if f.behind.Load() == nil {
 			f.current.Load().confirm(settings.Version{}, readAt)
 		}
 	}
-	p.background(func(ctx context.Context) {
+	return func(ctx context.Context) {
 		for retry.Sleep(ctx, pause) {
 			pause = f.catchUp(ctx)
 		}
-	})
-	p.poll(settings.PollInterval/2, f.confirmFile)
-	p.poll(demandInterval, f.subscribeOnDemand)
-	if p.Hub.Gateway == "" { // readiness does not depend on another process
-		p.onReady("settings", f.ready)
-	}
-	p.telemetry.WatchSettings(func() (int, uint32, int) {
-		g := f.current.Load()
-		return g.version.Number, g.document().Fingerprint(settingsKinds), len(settingsFindings(p.node))
-	})
-	return nil
+	}, nil
 }
 
-func (f *follower) connect() error {
-	p := f.root
-	f.Engine, p.workers.polling = p.workers.client, p.workers.client
-	if p.Hub.Gateway != "" && p.workers.client != nil {
-		return nil
-	}
-	client, err := sdk.Dial(p.listeners.address(listenGRPC), sdk.WithGRPC(p.listeners.unmetered, network.GRPC()))
+// StartOnFile activates the settings of the node's file, whatever has been applied.
+func (f *Follower) StartOnFile(ctx context.Context, node Node) error {
+	g, err := node.Build(ctx, nil)
 	if err != nil {
-		return failure.AtStart(err)
+		return err
 	}
-	f.durable.onStop("client for settings", func(context.Context) error { return client.Close() })
-	f.Engine, p.workers.polling = client, client
+	g.Activate()
+	f.current.Store(g)
+	node.Resume()
 	return nil
 }
 
-func (f *follower) ready() error {
+// Ready fails until the log has been read.
+func (f *Follower) Ready() error {
 	if f.behind.Load() == &errUnread {
 		return errUnread
 	}
 	return nil
 }
 
-func (f *follower) startOnFile(ctx context.Context) error {
-	g, err := f.build(ctx, nil)
-	if err != nil {
-		return err
-	}
-	f.swap(g)
-	f.openFront()
-	return nil
-}
-
 // exclusively runs do while no other generation is built or swapped.
-func (f *follower) exclusively(ctx context.Context, do func() error) error {
+func (f *Follower) exclusively(ctx context.Context, do func() error) error {
 	select {
 	case f.turn <- struct{}{}:
 		defer func() { <-f.turn }()
@@ -118,7 +157,7 @@ func (f *follower) exclusively(ctx context.Context, do func() error) error {
 }
 
 // catchUp swaps in the latest version, and returns the pause until the next call. While the log cannot be read, the lease runs out.
-func (f *follower) catchUp(ctx context.Context) time.Duration {
+func (f *Follower) catchUp(ctx context.Context) time.Duration {
 	reading, cancel := context.WithTimeout(ctx, settingsTimeout)
 	defer cancel()
 	readAt := time.Now()
@@ -138,29 +177,29 @@ func (f *follower) catchUp(ctx context.Context) time.Duration {
 	}
 	err = fmt.Errorf("version %d cannot be used: %w", latest.Number, err)
 	if before := f.behind.Swap(&err); before == nil || (*before).Error() != err.Error() {
-		f.root.log.Error("this node accepts no payments until it has the latest settings", "error", err)
+		f.node.Logger.Error("this node accepts no payments until it has the latest settings", "error", err)
 	}
-	return rebuildInterval
+	return RebuildInterval
 }
 
 // mayWrite holds a process back while the cluster behind hub.gateway is not upgraded, because its nodes would misread this version's
 // payments. A member of the cluster, and its gateways, wait for that before they start.
-func (f *follower) mayWrite(ctx context.Context) bool {
-	if f.isRaised || f.root.Hub.Gateway == "" || f.root.workers.client == nil {
+func (f *Follower) mayWrite(ctx context.Context) bool {
+	if f.isRaised || f.node.Remote == nil {
 		return true
 	}
-	format, err := sdk.DataFormat(ctx, f.root.workers.client)
+	format, err := sdk.DataFormat(ctx, f.node.Remote)
 	f.isRaised = errors.Is(err, sdk.ErrNotSupported) || err == nil && format >= dataformat.OldestWritten // Connectors run on Zeebe too.
 	if err == nil && !f.isRaised {
 		behind := fmt.Errorf("the cluster behind hub.gateway writes data format %d: upgrade all its nodes and gateways", format)
 		if before := f.behind.Swap(&behind); before == nil || (*before).Error() != behind.Error() {
-			f.root.log.Error("this node accepts no payments and takes no jobs", "error", behind)
+			f.node.Logger.Error("this node accepts no payments and takes no jobs", "error", behind)
 		}
 	}
 	return f.isRaised
 }
 
-func (f *follower) change(ctx context.Context, latest settings.Version, readAt time.Time) error {
+func (f *Follower) change(ctx context.Context, latest settings.Version, readAt time.Time) error {
 	current := f.current.Load()
 	if current == nil && latest.Number == 0 { // start builds it, and fails if the file is invalid
 		f.behind.Store(nil)
@@ -168,29 +207,30 @@ func (f *follower) change(ctx context.Context, latest settings.Version, readAt t
 	}
 	if current != nil && current.version.Action == latest.Action {
 		if f.behind.Swap(nil) != nil {
-			f.openFront()
+			f.node.Resume()
 		}
 		return nil
 	}
-	document, err := f.read(ctx, latest)
+	document, err := f.Read(ctx, latest)
 	if err != nil {
 		return err
 	}
-	next, err := f.build(ctx, document)
+	next, err := f.node.Build(ctx, document)
 	if err != nil {
 		return errors.New(f.explain(ctx, document, true, err))
 	}
 	next.version = latest
 	next.confirm(latest, readAt)
-	f.swap(next)
+	next.Activate()
+	f.current.Store(next)
 	f.behind.Store(nil)
-	f.openFront()
-	f.root.log.Info("settings applied", "version", latest.Number, "tenants", next.TenantIDs())
+	f.node.Resume()
+	f.node.Logger.Info("settings applied", "version", latest.Number, "tenants", next.Settings.TenantIDs())
 	return nil
 }
 
-// read returns nil for version 0.
-func (f *follower) read(ctx context.Context, v settings.Version) (config.Document, error) {
+// Read returns the document of a version; nil for version 0.
+func (f *Follower) Read(ctx context.Context, v settings.Version) (config.Document, error) {
 	if v.Number == 0 {
 		return nil, nil
 	}
@@ -201,4 +241,27 @@ func (f *follower) read(ctx context.Context, v settings.Version) (config.Documen
 		return nil, err
 	}
 	return config.DecodeDocument(text)
+}
+
+// confirm updates the lease after a read of the log, and reports whether the generation has the latest version.
+func (g *Generation) confirm(latest settings.Version, readAt time.Time) bool {
+	isLatest := g.version.Action == latest.Action
+	if isLatest {
+		g.Lease.Renew(readAt)
+	}
+	g.noneApplied.Store(isLatest && latest.Number == 0)
+	return isLatest
+}
+
+// ConfirmFile renews the lease of a node that runs on its file while the history cannot be read.
+func (f *Follower) ConfirmFile(ctx context.Context) {
+	g := f.current.Load()
+	if !g.noneApplied.Load() || !g.Lease.Overdue() {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, settings.PollInterval)
+	defer cancel()
+	if readAt := time.Now(); f.NoneApplied(ctx) {
+		g.Lease.Renew(readAt)
+	}
 }

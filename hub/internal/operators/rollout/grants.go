@@ -12,15 +12,16 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
+	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment/amscall"
 )
 
 // checkNewGrants checks each grant that next adds or changes. The others are left alone, so that an outage of an account system does not
 // block a change of other settings.
-func checkNewGrants(current, next *Host, check func(tenant string, g tenant.Grant) error) error {
+func checkNewGrants(current, next *Generation, check func(tenant string, g tenant.Grant) error) error {
 	var wrong []error
-	for _, t := range next.Hub.Tenants {
+	for _, t := range next.Settings.Hub.Tenants {
 		before := grantsOf(current, t.ID)
 		for i, g := range t.Grants {
 			if slices.ContainsFunc(before, func(old tenant.Grant) bool { return reflect.DeepEqual(old, g) }) {
@@ -36,9 +37,9 @@ func checkNewGrants(current, next *Host, check func(tenant string, g tenant.Gran
 
 // checkRemovedGrants rejects the removal of a grant that an active agreement may need. Its starts would be rejected, and so a loan would
 // silently stop being repaid. store may be nil.
-func checkRemovedGrants(ctx context.Context, store *ops.Store, current, next *Host) error {
+func checkRemovedGrants(ctx context.Context, store *ops.Store, current, next *Generation) error {
 	var wrong []error
-	for _, t := range current.Hub.Tenants {
+	for _, t := range current.Settings.Hub.Tenants {
 		for _, g := range t.Grants {
 			isSame := func(kept tenant.Grant) bool {
 				return kept.Name == g.Name && kept.Process == g.Process && kept.IsOfAgreement()
@@ -63,16 +64,16 @@ func checkRemovedGrants(ctx context.Context, store *ops.Store, current, next *Ho
 	return errors.Join(wrong...)
 }
 
-func grantsOf(h *Host, id string) []tenant.Grant {
-	if i := slices.IndexFunc(h.Hub.Tenants, func(t tenant.Tenant) bool { return t.ID == id }); i >= 0 {
-		return h.Hub.Tenants[i].Grants
+func grantsOf(of *Generation, id string) []tenant.Grant {
+	if i := slices.IndexFunc(of.Settings.Hub.Tenants, func(t tenant.Tenant) bool { return t.ID == id }); i >= 0 {
+		return of.Settings.Hub.Tenants[i].Grants
 	}
 	return nil
 }
 
 // checkGrantedProcess rejects a grant for a process that is not deployed. Whatever is later deployed under that id would get the grant.
-func checkGrantedProcess(ctx context.Context, h *Host, g tenant.Grant) error {
-	isDeployed, err := h.starter.IsDeployed(ctx, contract.Binding{Process: g.Process})
+func checkGrantedProcess(ctx context.Context, starter *intake.Starter, g tenant.Grant) error {
+	isDeployed, err := starter.IsDeployed(ctx, contract.Binding{Process: g.Process})
 	switch {
 	case err != nil:
 		return fmt.Errorf("it is not known whether the process %q is deployed: %w", g.Process, err)
@@ -83,7 +84,7 @@ func checkGrantedProcess(ctx context.Context, h *Host, g tenant.Grant) error {
 }
 
 // checkGrantedAccount rejects a grant whose fixed account is not known to exist in the currency of its limit.
-func checkGrantedAccount(ctx context.Context, h *Host, tenant string, g tenant.Grant) error {
+func checkGrantedAccount(ctx context.Context, of *Generation, tenantID string, g tenant.Grant) error {
 	account, direction, verb := cmp.Or(g.From.Account, g.Payer), ams.DirectionDebit, "pay"
 	if account == "" { // No grant has two fixed accounts.
 		account, direction, verb = g.To.Account, ams.DirectionCredit, "be paid"
@@ -91,7 +92,7 @@ func checkGrantedAccount(ctx context.Context, h *Host, tenant string, g tenant.G
 	if account == "" {
 		return nil
 	}
-	system, err := reachableSystem(h, tenant)
+	system, err := of.AccountSystem(tenantID)
 	if err == nil && system == nil {
 		err = errors.New("this node has not opened its ledger")
 	}

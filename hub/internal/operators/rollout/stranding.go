@@ -24,9 +24,9 @@ type dependency struct {
 }
 
 // dependenciesOf lists the systems of all tenants, by what a message calls them.
-func dependenciesOf(ctx context.Context, h *Host) (map[string]dependency, error) {
+func dependenciesOf(ctx context.Context, of *Generation) (map[string]dependency, error) {
 	all := map[string]dependency{}
-	for _, t := range h.Hub.Tenants {
+	for _, t := range of.Settings.Hub.Tenants {
 		add := func(what, kind, address, account string) {
 			all[what+" of "+t.ID] = dependency{payment.Place{Tenant: t.ID}, places.Identity(kind, address, account)}
 		}
@@ -48,7 +48,7 @@ func dependenciesOf(ctx context.Context, h *Host) (map[string]dependency, error)
 			add("the M-PESA account", "", t.MPESA.URL, t.MPESA.Shortcode)
 		}
 	}
-	rails, err := h.rails()
+	rails, err := of.Rails()
 	for _, r := range rails {
 		if r.Kind != tenant.SchemeMojaloop {
 			identity, _ := places.OfRail(r, "").Identify(ctx) // that of a rail needs no call
@@ -59,7 +59,7 @@ func dependenciesOf(ctx context.Context, h *Host) (map[string]dependency, error)
 }
 
 // checkStranding rejects a change that removes or moves a system which has open payments. store may be nil.
-func checkStranding(ctx context.Context, store *ops.Store, current, next *Host, allowMove bool) error {
+func checkStranding(ctx context.Context, store *ops.Store, current, next *Generation, allowMove bool) error {
 	before, err := dependenciesOf(ctx, current)
 	if err != nil {
 		return err

@@ -20,7 +20,7 @@ func TestAnExecutorWithoutALeaseServesOnlyEarlierPayments(t *testing.T) {
 		Limits: velocity.TenantLimits{}.Claim,
 		Due:    func(context.Context, *payment.Payment) (payment.Due, error) { return payment.Due{}, nil },
 	}
-	requireLease(e, &lease)
+	RequireLease(e, &lease)
 	for _, c := range []struct {
 		name          string
 		accepted, due int64

@@ -1,7 +1,7 @@
 // Package settings stores the versions of the tenants' settings in the replicated log.
 //
 // One register lists the versions, and every node polls it. Each document has a register of its own, under its digest, so that a poll
-// stays small. The package does not interpret documents: package config does, and package server puts them into effect.
+// stays small. The package does not interpret documents: package config does, and package rollout puts them into effect.
 package settings
 
 import (

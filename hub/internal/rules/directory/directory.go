@@ -89,7 +89,7 @@ func (d Directory) ProgramHas(program, payeeType string) bool {
 }
 
 // Validate returns an error if a type is declared that nothing resolves, or an adapter that gets no type.
-func (d Directory) Validate() error {
+func (d Directory) Validate(hasAdapter bool) error {
 	types := slices.Clone(d.BeneficiaryTypes)
 	for id, program := range d.Programs {
 		if id == "" || program.Payer.ID == "" && len(program.BeneficiaryTypes) == 0 {
@@ -100,7 +100,7 @@ func (d Directory) Validate() error {
 	switch {
 	case slices.Contains(types, ""):
 		return errors.New("beneficiaryTypes has an empty type")
-	case (len(types) > 0) != (d.Adapter != nil):
+	case (len(types) > 0) != hasAdapter:
 		return errors.New("url and beneficiaryTypes need each other")
 	}
 	return nil
