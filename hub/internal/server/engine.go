@@ -37,16 +37,7 @@ func startEngine(ctx context.Context, p process, clock *processtest.Clock) (stor
 		adviseHugePages()
 	}
 	keys := &p.cluster.auditKey
-	c := enginenode.Config{
-		Data: filepath.Clean(n.Engine.Data), ID: int32(n.Engine.NodeID), Zone: n.Engine.Zone, Program: program(n),
-		Cluster: enginenode.Cluster{
-			ID: n.Engine.ClusterID, Size: n.Engine.ClusterSize, Partitions: n.Engine.Partitions, Factor: n.Engine.ReplicationFactor,
-		},
-		GRPCAddress:   topologyAddress(&n.Config, p.listeners.address(listenGRPC)),
-		FlushInterval: n.Engine.Flush.Interval, SnapshotInterval: n.Engine.Snapshot.Interval,
-		MinFree: uint64(n.Engine.Disk.MinFreeMiB) << 20, IdempotencyRetention: n.Engine.Idempotency.Retention,
-		Now: engineClock(clock), Fatal: n.fail, Logger: n.log, RaftLogger: telemetry.RaftLogger(n.log),
-	}
+	c := engineConfig(n, p.listeners.address(listenGRPC), clock)
 	// The engine calls this once it has locked the data folder.
 	c.Exporters = func() (_ []enginenode.Exporter, err error) {
 		if store, err = openStore(ctx, n); err != nil {
@@ -94,6 +85,19 @@ func startEngine(ctx context.Context, p process, clock *processtest.Clock) (stor
 	startStoreJobs(p, engine, store, monitor)
 	reportEngine(n, engine)
 	return store, nil
+}
+
+func engineConfig(n *node, grpcAddress string, clock *processtest.Clock) enginenode.Config {
+	return enginenode.Config{
+		Data: filepath.Clean(n.Engine.Data), ID: int32(n.Engine.NodeID), Zone: n.Engine.Zone, Program: program(n),
+		Cluster: enginenode.Cluster{
+			ID: n.Engine.ClusterID, Size: n.Engine.ClusterSize, Partitions: n.Engine.Partitions, Factor: n.Engine.ReplicationFactor,
+		},
+		GRPCAddress:   topologyAddress(&n.Config, grpcAddress),
+		FlushInterval: n.Engine.Flush.Interval, SnapshotInterval: n.Engine.Snapshot.Interval,
+		MinFree: uint64(n.Engine.Disk.MinFreeMiB) << 20, IdempotencyRetention: n.Engine.Idempotency.Retention,
+		Now: engineClock(clock), Fatal: n.fail, Logger: n.log, RaftLogger: telemetry.RaftLogger(n.log),
+	}
 }
 
 // answerMembers serves the calls that the other members of the cluster make to this node.

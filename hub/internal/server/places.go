@@ -9,6 +9,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/execution/gate"
 	"github.com/payhub/payhub/hub/internal/execution/ledgers"
 	"github.com/payhub/payhub/hub/internal/execution/places"
+	"github.com/payhub/payhub/hub/internal/execution/systemplace"
 	"github.com/payhub/payhub/hub/internal/records/restored"
 	"github.com/payhub/payhub/internal/payment"
 )
@@ -32,7 +33,7 @@ func openPlaces(h *Host) (*places.Directory, error) {
 		directory.All = append(directory.All, systemPlace(h, t))
 		for _, s := range t.AccountSystems {
 			at := payment.Place{Tenant: t.ID, System: s.ID}
-			directory.All = append(directory.All, places.OfSystem(at, s.AccountSystem, newGate(h, at), func() ams.System {
+			directory.All = append(directory.All, systemplace.New(at, s.AccountSystem, newGate(h, at), func() ams.System {
 				further, _ := h.furtherSystems() // the executor has opened them
 				return further[at]
 			}))
@@ -47,7 +48,7 @@ func openPlaces(h *Host) (*places.Directory, error) {
 
 func systemPlace(h *Host, t tenant.Tenant) *places.Place {
 	at := payment.Place{Tenant: t.ID}
-	p := places.OfSystem(at, t.AccountSystem, newGate(h, at), func() ams.System {
+	p := systemplace.New(at, t.AccountSystem, newGate(h, at), func() ams.System {
 		all, _ := h.accountSystems() // the executor has opened them
 		system, _ := all(t.ID)
 		return system

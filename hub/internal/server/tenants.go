@@ -2,12 +2,12 @@ package server
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"os"
 	"slices"
 
 	"github.com/payhub/payhub/hub/internal/config/tenant"
+	"github.com/payhub/payhub/hub/internal/dev/sandbox"
 	"github.com/payhub/payhub/hub/internal/operators/rollout"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/internal/rules/hooks"
@@ -22,21 +22,9 @@ func tenantsOf(n *node, configured []tenant.Tenant) (*tenant.Directory, error) {
 		list[i].Callbacks.Private = list[i].Callbacks.Private || n.IsSandbox()
 	}
 	if n.dev || n.options.mocks != nil {
-		pairSamples(list)
+		sandbox.PairSamples(list)
 	}
 	return tenant.New(list...)
-}
-
-// pairSamples states the default payees of the two sample tenants of payhub dev and of scenarios, whose customers pay each other.
-func pairSamples(list []tenant.Tenant) {
-	other := map[string]string{"greenbank": "bluebank", "bluebank": "greenbank"}
-	isOwn := func(t tenant.Tenant) bool { return other[t.ID] == "" || t.Scheme == tenant.SchemeMojaloop }
-	if len(list) != len(other) || slices.ContainsFunc(list, isOwn) {
-		return
-	}
-	for i, t := range list {
-		list[i].DefaultPayee = cmp.Or(t.DefaultPayee, other[t.ID])
-	}
 }
 
 // tenantsOfFile are the tenants with the bindings of one content of the configuration file.

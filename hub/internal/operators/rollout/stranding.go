@@ -12,6 +12,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/execution/places"
+	"github.com/payhub/payhub/hub/internal/execution/systemplace"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment"
 )
@@ -34,9 +35,9 @@ func dependenciesOf(ctx context.Context, of *Generation) (map[string]dependency,
 		if address, err := url.Parse(system.URL); err == nil { // ledgers share a database, with a schema each
 			system.Tenant += address.Query().Get("search_path")
 		}
-		all["the account system of "+t.ID] = dependency{payment.Place{Tenant: t.ID}, places.IdentityOf(system)}
+		all["the account system of "+t.ID] = dependency{payment.Place{Tenant: t.ID}, systemplace.Identity(system)}
 		for _, s := range t.AccountSystems {
-			all["the account system "+s.ID+" of "+t.ID] = dependency{payment.Place{Tenant: t.ID}, places.IdentityOf(s.AccountSystem)}
+			all["the account system "+s.ID+" of "+t.ID] = dependency{payment.Place{Tenant: t.ID}, systemplace.Identity(s.AccountSystem)}
 		}
 		if t.Scheme == tenant.SchemeMojaloop {
 			add("the scheme", strconv.FormatBool(t.UsesPheeFlows()), t.Mojaloop.Hub, t.FSPID())
