@@ -71,15 +71,22 @@ func newClient(t *testing.T, binary string, format int) *client {
 		c.variables["rail"], c.variables["railKey"] = "acme", railKey
 	}
 	if format >= lineageFormat {
-		green = "{id: greenbank, " + railSetting + ", " + grantSetting + "}"
+		grants := workGrant
+		if format >= productsFormat {
+			grants += ", " + agreementGrant
+		}
+		green = "{id: greenbank, " + railSetting + ", grants: [" + grants + "]}"
 	}
 	c.start(append(args, "--hub.tenants", "["+green+", "+blue+"]")...)
 	return c
 }
 
-// grantSetting lets a caller start the process of testdata/work.bpmn.
-const grantSetting = `grants: [{process: work, version: v1, payer: green-1, payees: [{type: MSISDN, id: "27713803912"}],
-	limit: {period: day, amount: "1.00", currency: USD}}]`
+// workGrant lets a caller start the process of testdata/work.bpmn.
+const workGrant = `{process: work, version: v1, payer: green-1, payees: [{type: MSISDN, id: "27713803912"}],
+	limit: {period: day, amount: "1.00", currency: USD}}`
+
+const agreementGrant = `{name: order, process: customer-standing-order, from: holder, to: counterparty, most: "9.00",
+	limit: {period: month, amount: "9.00", currency: USD}}`
 
 const anySuccess = "^2"
 

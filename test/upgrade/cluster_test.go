@@ -24,8 +24,8 @@ var (
 	recordCluster  = flag.Bool("record-cluster", false, "record the cluster's archive with -cluster-release")
 )
 
-// clusterArchive has three nodes with three partitions at data format 7, and the ledgers of their payments. ef0a629c wrote it.
-const clusterArchive = "testdata/cluster7.tar.gz"
+// clusterArchive has three nodes with three partitions, and the ledgers of their payments.
+func clusterArchive(format int) string { return fmt.Sprintf("testdata/cluster%d.tar.gz", format) }
 
 // clusterPayments has the amounts by idempotency key. They are powers of two, so a balance shows which were booked how often.
 var clusterPayments = map[string]string{
@@ -76,6 +76,7 @@ func (c *cluster) startBank() {
 func writeClusterArchive(t *testing.T, binary string) {
 	c := newCluster(t, binary)
 	must(t, c.Start(t.Context()))
+	format := c.node(0).format()
 	c.startBank()
 	for _, key := range []string{"committed-a", "committed-b", "committed-c"} {
 		c.payments[key] = c.node(0).pay(key, clusterPayments[key])
@@ -100,13 +101,13 @@ func writeClusterArchive(t *testing.T, binary string) {
 	text, err := json.Marshal(c.payments)
 	must(t, err)
 	must(t, os.WriteFile(filepath.Join(c.Folder, "contents.json"), text, 0o600))
-	c.bank.pack(clusterArchive)
+	c.bank.pack(clusterArchive(format))
 }
 
-// openCluster unpacks the archive for this build. No node runs yet.
-func openCluster(t *testing.T) *cluster {
+// openCluster unpacks an archive for this build. No node runs yet.
+func openCluster(t *testing.T, format int) *cluster {
 	c := newCluster(t, executable.Path(t))
-	tar(t, "-xzf", clusterArchive, "-C", c.Folder)
+	tar(t, "-xzf", clusterArchive(format), "-C", c.Folder)
 	text, err := os.ReadFile(filepath.Join(c.Folder, "contents.json"))
 	must(t, err)
 	must(t, json.Unmarshal(text, &c.payments))
@@ -171,7 +172,7 @@ func TestAClusterOfFormat7(t *testing.T) {
 	t.Parallel()
 	t.Run("waits unchanged for its last member, and then raises its format", func(t *testing.T) {
 		t.Parallel()
-		c := openCluster(t)
+		c := openCluster(t, 7)
 		before := c.formatFiles()
 		c.startWithoutNode2()
 		c.node(0).await(`upgraded nodes execute no commands`, func() string { return c.node(0).run("cluster", "status") })
@@ -187,7 +188,7 @@ func TestAClusterOfFormat7(t *testing.T) {
 	})
 	t.Run("raises its format once a lost member is removed", func(t *testing.T) {
 		t.Parallel()
-		c := openCluster(t)
+		c := openCluster(t, 7)
 		c.startWithoutNode2()
 		if out, err := c.node(0).try("cluster", "scale", "--partitions", "4"); err == nil || !strings.Contains(out, "every member is upgraded") {
 			t.Errorf("adding a partition: %v\n%s", err, out)
@@ -205,7 +206,7 @@ func TestAClusterOfFormat7(t *testing.T) {
 
 // testClusterRollback runs the release again, first beside a waiting member, and then on all nodes.
 func testClusterRollback(t *testing.T) {
-	c := openCluster(t)
+	c := openCluster(t, 7)
 	c.startWithoutNode2()
 	c.Binary, c.bank.binary = *clusterRelease, *clusterRelease
 	must(t, c.Nodes[0].Terminate())

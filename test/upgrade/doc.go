@@ -2,8 +2,9 @@
 // requests that the last release has served, and compares the responses, callbacks and events. The slow tier replays those of each.
 //
 // PAYHUB_BIN names the program to test; without it one is built. The data is testdata/formatN.tar.gz, one archive for
-// each released data format. The responses are in testdata/responses, and the ids and hashes of every
-// entrance in testdata/entrances. To record them for a release:
+// each released data format. From format 9 on, testdata/postgresN.tar.gz has stores on PostgreSQL, and testdata/clusterN.tar.gz has
+// three nodes. The responses are in testdata/responses, and the ids and hashes of every entrance in testdata/entrances.
+// To record them for a release:
 //
 //	go test -tags slow ./test/upgrade -release /path/to/the/released/payhub
 //
@@ -12,6 +13,7 @@
 // Its cancelled recovery has an exit only ten minutes after the recording.
 // testdata/without-legs8.tar.gz has the hubs that d9c5d79a ran on flows without legs. The flag -without-legs-by records it.
 // testdata/imported9.tar.gz has the payments that bdbd59ee has imported from Payment Hub EE. The flag -imported-by records it.
+// testdata/exports8.tar.gz has the models and scenarios of d9c5d79a's removed flows, in the folders that its payhub flow export writes.
 //
 // # What holds each promise of compatibility
 //
@@ -33,6 +35,11 @@
 //   - stored data, audit streams, backups and the log's archive: `test/upgrade/testdata/formatN.tar.gz`; `test/upgrade`
 //   - running payments without legs finish; a tenant that relies on a retired flow must bind it:
 //     `test/upgrade/testdata/without-legs8.tar.gz`, which only d9c5d79a can record; `TestHubsThatPaidWithoutLegs`
+//   - a store on PostgreSQL: `test/upgrade/testdata/postgresN.tar.gz`; `TestStoresOnPostgreSQLOfTheRelease`
+//   - a cluster of the last release takes a rolling upgrade: `test/upgrade/testdata/clusterN.tar.gz`; `TestAClusterOfTheLastRelease`.
+//     If RELEASE_BIN names that release's binary, it also runs both versions together. test/production always does
+//   - the changelog's steps work: CHANGELOG.md itself; `TestTheChangelogKeepsARemovedFlow`, `TestTheChangelogsSafeValuesLoad` and
+//     `TestTheChangelogsCommandsExist`
 //   - a cluster on format 7 is upgraded as a whole: `test/upgrade/testdata/cluster7.tar.gz`; `TestAClusterOfFormat7`.
 //     With `-cluster-release` and the binary of ef0a629c, it also tests the rollback
 //

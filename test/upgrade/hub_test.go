@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/internal/testkit"
+	"github.com/payhub/payhub/internal/testkit/ledgertest"
 	"github.com/payhub/payhub/test/chaos/fleet"
 	"github.com/payhub/payhub/test/executable"
 )
@@ -32,6 +33,8 @@ type hub struct {
 	outside *outside
 	// comparedFolders is nil unless the first start on each data folder compares the API with the rows that a release has stored there.
 	comparedFolders map[string]bool
+	// postgres is nil unless the operations stores are there. Each data folder has the schema of its name.
+	postgres *ledgertest.Postgres
 }
 
 func must(t *testing.T, err error) {
@@ -44,6 +47,9 @@ func must(t *testing.T, err error) {
 func (h *hub) start(args ...string) {
 	h.t.Helper()
 	data := args[slices.Index(args, "--data")+1]
+	if h.postgres != nil {
+		args = append(args, "--operations.store", h.postgres.URL(data))
+	}
 	if h.comparedFolders == nil || h.comparedFolders[data] {
 		h.launch(executable.Dev(args...))
 		return
@@ -111,12 +117,17 @@ func (h *hub) run(args ...string) string {
 }
 
 func (h *hub) try(args ...string) (string, error) {
-	c := exec.Command(h.binary, args...)
+	out, err := h.command(h.binary, args...).CombinedOutput()
+	return string(out), err
+}
+
+// command returns a command in the hub's folder, whose environment has the hub's addresses.
+func (h *hub) command(program string, args ...string) *exec.Cmd {
+	c := exec.Command(program, args...)
 	c.Dir = h.dir
 	c.Env = append(fleet.Environment(),
 		"PAYHUB_MANAGEMENT_ADDRESS="+h.addresses.Management, "PAYHUB_ADDRESS="+h.addresses.GRPC, "PAYHUB_HTTP_ADDRESS="+h.addresses.HTTP)
-	out, err := c.CombinedOutput()
-	return string(out), err
+	return c
 }
 
 func (h *hub) deployModel(model []byte) {

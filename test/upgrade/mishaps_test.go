@@ -5,7 +5,6 @@ package upgrade
 import (
 	"fmt"
 	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -277,16 +276,17 @@ func serviceTask(jobType, request string) string {
 }
 
 // deployDepositFlow deploys a version of own-deposit that runs some nodes in order.
-func (h *hub) deployDepositFlow(nodes ...string) {
+func (h *hub) deployDepositFlow(nodes ...string) { h.deploySequence("own-deposit", nodes...) }
+
+// deploySequence deploys a process that runs some nodes in order.
+func (h *hub) deploySequence(id string, nodes ...string) {
 	model := `<definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL" xmlns:z="http://camunda.org/schema/zeebe/1.0"
-		targetNamespace="upgrade"><process id="own-deposit" isExecutable="true"><startEvent id="n0"/>`
+		targetNamespace="upgrade"><process id="` + id + `" isExecutable="true"><startEvent id="n0"/>`
 	for i, node := range nodes {
 		model += strings.Replace(node, " ID>", fmt.Sprintf(` id="n%d">`, i+1), 1)
 		model += fmt.Sprintf(`<sequenceFlow id="f%d" sourceRef="n%[1]d" targetRef="n%d"/>`, i, i+1)
 	}
-	file := filepath.Join(h.t.TempDir(), "own-deposit.bpmn")
-	must(h.t, os.WriteFile(file, []byte(model+"</process></definitions>"), 0o600))
-	h.run("deploy", file, "--address", h.addresses.GRPC)
+	h.deployModel([]byte(model + "</process></definitions>"))
 }
 
 // leaveSplitInSuspense leaves a deposit of 100 whose leg split has 30 in suspense, because its account was blocked after the lookup.

@@ -17,8 +17,8 @@ import (
 var release = flag.String("release", "", "record the data and the responses of this released binary, then test them")
 
 // releasedFormats are the data formats that have an archive: 1 was written by fda1414, 2 by 8fbb2f5e, 3 by a10c71ce,
-// 4 by 5571df25, 5 by a03b6996, 6 by a52903fe, 7 by ef0a629c, and 8 by d9c5d79a.
-var releasedFormats = []int{1, 2, 3, 4, 5, 6, 7, 8}
+// 4 by 5571df25, 5 by a03b6996, 6 by a52903fe, 7 by ef0a629c, 8 by d9c5d79a, and 9 by bdbd59ee.
+var releasedFormats = []int{1, 2, 3, 4, 5, 6, 7, 8, 9}
 
 func archive(format int) string { return fmt.Sprintf("testdata/format%d.tar.gz", format) }
 
@@ -34,6 +34,8 @@ type contents struct {
 	Job, Incident                                 string
 	Lineage                                       lineage
 	Gift                                          mishap
+	Products                                      products
+	Phee                                          string
 }
 
 // amounts are those of the payments. Each has its own digit, so a balance shows which were booked how often.
@@ -93,6 +95,9 @@ func writeArchive(t *testing.T, binary string) {
 	}
 	if format >= grantsFormat {
 		c.Gift = h.leaveGift()
+	}
+	if format >= productsFormat {
+		c.Phee, c.Products = h.leavePhee(), h.leaveProducts()
 	}
 	h.packWith(c, archive(format))
 }

@@ -59,8 +59,8 @@ var rowQueries = []string{
 	FROM batches WHERE id <> ''`,
 }
 
-// readStoredRows reads a copy of a data folder's store, so that the hub finds the files as the release has left them.
-func (h *hub) readStoredRows(data string) (stored []storedRow) {
+// copyStore returns a copy of a data folder's store on SQLite, so that the hub finds the files as the release has left them.
+func (h *hub) copyStore(data string) *sql.DB {
 	dir := h.t.TempDir()
 	files, err := filepath.Glob(filepath.Join(h.dir, data, "operations.db*"))
 	must(h.t, err)
@@ -71,6 +71,14 @@ func (h *hub) readStoredRows(data string) (stored []storedRow) {
 	}
 	db, err := sql.Open("sqlite", filepath.Join(dir, "operations.db"))
 	must(h.t, err)
+	if h.postgres != nil {
+		h.copyTables(data, db)
+	}
+	return db
+}
+
+func (h *hub) readStoredRows(data string) (stored []storedRow) {
+	db := h.copyStore(data)
 	defer db.Close()
 	for _, query := range rowQueries {
 		rows, err := db.QueryContext(h.t.Context(), query)

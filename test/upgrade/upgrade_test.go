@@ -96,6 +96,10 @@ func testArchive(t *testing.T, format int) {
 	if format >= grantsFormat {
 		tests["finishes a gift under a named grant"] = func(h *hub, c contents) { h.finishGift(c.Gift) }
 	}
+	if format >= productsFormat {
+		tests["finishes hooks and agreements"] = func(h *hub, c contents) { h.finishProducts(c.Products) }
+		tests["finishes a flow of Payment Hub EE's jobs"] = func(h *hub, c contents) { h.finishPhee(c.Phee) }
+	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -137,7 +141,15 @@ func (h *hub) checkUpgradedFlows() {
 }
 
 // releasedRules has the rules version of the payments with legs that each data format's release has started.
-var releasedRules = map[int]payment.RulesVersion{3: 0, 4: 1, 5: 2, 6: 3, 7: 3, 8: 4}
+var releasedRules = map[int]payment.RulesVersion{3: 0, 4: 1, 5: 2, 6: 3, 7: 3, 8: 4, 9: 5}
+
+// newRules returns the rules with which the hub starts a payment.
+func (h *hub) newRules() payment.RulesVersion {
+	if format := h.format(); format < payment.CurrentFormat {
+		return releasedRules[format]
+	}
+	return payment.CurrentRules
+}
 
 // checkRules waits until a payment has committed, and checks the rules version of its terms.
 func (h *hub) checkRules(id string, want payment.RulesVersion) {
