@@ -38,7 +38,7 @@ func TestProgramsOfTheLastReleaseCompile(t *testing.T) {
 	run("work", "init", ".", executable.Root())
 	// -export compiles the packages and their tests, and links nothing.
 	compiled := run("list", "-export", "-test", "./...")
-	for _, program := range []string{"examples/custom-binary", "manual/accept-and-send", "scaffold.test"} {
+	for _, program := range []string{"examples/custom-binary", "examples/sheet-rail", "scaffold.test"} {
 		if !bytes.Contains(compiled, []byte(module+"/"+program+"\n")) {
 			t.Errorf("%s is not among the compiled packages:\n%s", program, compiled)
 		}

@@ -13,7 +13,7 @@ import (
 )
 
 // releaseCommit is the last release.
-const releaseCommit = "d9c5d79a"
+const releaseCommit = "bdbd59ee"
 
 // maxCPURatio is how much CPU a payment may take, against one on the last release.
 const maxCPURatio = 1.1

@@ -118,8 +118,6 @@ func (s *helmSite) awaitPods() {
 
 func (s *helmSite) upgrade(image string) {
 	s.sh(admin, `mv /mnt/payhub /mnt/bin/payhub; sed -i 's/tag: "released"/`+image+`/' values.yaml`)
-	// The changelog's step for a store without TLS.
-	s.sh("", `sed -i 's/^  connectors:$/&\n    plaintextHosts: [10.0.0.1]/' values.yaml`)
 	s.sh(admin, s.guide("Upgrade on Kubernetes", 1)[0])
 	guide := readUpgradeGuide(s.t)
 	s.until(admin, guide.raise, "no findings")

@@ -19,14 +19,20 @@ import (
 	"github.com/payhub/payhub/test/payments/dev"
 )
 
-const lastRelease = "d9c5d79a"
+// The last release, and its data format.
+const (
+	lastRelease = "bdbd59ee"
+	lastFormat  = 9
+)
 
-// releasedBinary builds the last release from the history, unless RELEASE_BIN names its binary.
+// releasedBinary builds the last release from the history, unless RELEASE_BIN names its binary. It needs a version of its own: an
+// upgrade skips the nodes that have the version and the data format of this build.
 func releasedBinary(t *testing.T) string {
 	if file := os.Getenv("RELEASE_BIN"); file != "" {
 		return file
 	}
-	const script = `git -C "$0" archive "$1" | tar -x && go build ./cmd/payhub`
+	const script = `git -C "$0" archive "$1" | tar -x
+go build -ldflags "-X github.com/payhub/payhub/hub/internal/cli.linkedVersion=$1" ./cmd/payhub`
 	build := exec.Command("bash", "-euo", "pipefail", "-c", script, dev.Root(), lastRelease)
 	build.Dir = t.TempDir()
 	if out, err := build.CombinedOutput(); err != nil {
@@ -42,17 +48,6 @@ func (s *site) install(binary string) {
 	must(s.t, os.Symlink(binary, link))
 }
 
-// knownFlags leaves out of a node's flags what the changelog says to add only with that node's upgrade.
-func (s *site) knownFlags(id int) []string {
-	flags := slices.Clone(s.flags[id])
-	if installed, _ := os.Readlink(filepath.Join(s.bin, "payhub")); installed != dev.Binary(s.t) {
-		for i := range flags {
-			flags[i] = strings.Replace(flags[i], "unsigned: true, ", "", 1)
-		}
-	}
-	return flags
-}
-
 // awaitExit accepts one failure: the release exits with 1 if a call to a slow place outlasts its drain timeout.
 func (s *site) awaitExit(id int) {
 	err := s.nodes[id].Wait()
@@ -62,14 +57,13 @@ func (s *site) awaitExit(id int) {
 	}
 }
 
-// Both versions serve the same payments for a while, and the new data format is raised with payments open. The site has turned a rule
-// off, so the changelog demands an edit. The leading command is killed once.
+// Both versions serve the same payments for a while, and the data format is raised with payments open. The release's settings need no
+// edit. The leading command is killed once.
 func TestARollingUpgradeFromTheLastRelease(t *testing.T) {
 	const pause = 12 * time.Second
 	world, guide := badday.NewWorld(t), readUpgradeGuide(t)
 	s, b := startInWorld(t, world, releasedBinary(t), "")
-	s.sh("", "sed -i 's/likeCamunda: true/likeCamunda: false/' node-*/payhub.yaml")
-	s.mock("editor", `sed -i 's/likeCamunda: false/likeCamunda: true/' "$@"`)
+	s.mock("editor", "")
 	s.mock("sudo", "ln -sf "+dev.Binary(t)+" "+s.bin+"/payhub") // All nodes share this machine and its program.
 	s.mock("scp", fmt.Sprint("sleep ", pause.Seconds()))
 	s.mock("ssh", "")
@@ -77,11 +71,7 @@ func TestARollingUpgradeFromTheLastRelease(t *testing.T) {
 	day.Traffic(130, 8*pause)
 
 	commands := slices.Collect(strings.Lines(guide.roll))
-	s.sh("", commands[0])
-	if _, err := s.try("", commands[1]); err == nil || !strings.Contains(err.Error(), "connectors.http.likeCamunda") {
-		t.Fatalf("the line to change is not named: %v", err)
-	}
-	s.sh("", commands[2])
+	s.sh("", strings.Join(commands[:3], ""))
 	out := s.lead(chore{
 		script: s.withFlags(strings.Join(commands[3:], ""), ""), killAt: []string{"[4/6]"},
 		around: func(id int, supervise func()) {
@@ -93,8 +83,11 @@ func TestARollingUpgradeFromTheLastRelease(t *testing.T) {
 			})
 		},
 	})
-	if restarts := strings.Count(out, "supervisor: restart"); restarts != len(s.nodes) || !strings.Contains(out, "raise-format") {
-		t.Errorf("%d restarts, or no word of the raise", restarts)
+	if restarts := strings.Count(out, "supervisor: restart"); restarts != len(s.nodes) {
+		t.Errorf("%d restarts, want %d", restarts, len(s.nodes))
+	}
+	if named, want := strings.Contains(out, "raise-format"), lastFormat < dataformat.Known().Newest; named != want {
+		t.Errorf("the upgrade names the raise of the format: %t, want %t", named, want)
 	}
 	time.Sleep(pause)
 	s.sh("users/admin", strings.Replace(guide.raise, "payhub doctor", "payhub doctor >doctor.txt || true", 1)+guide.update)

@@ -171,7 +171,7 @@ func (s *site) launch(id int) {
 	s.t.Helper()
 	log, err := os.OpenFile(s.log(id), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
 	must(s.t, err)
-	s.nodes[id] = s.command("./start.sh", append([]string{fmt.Sprint(id)}, s.knownFlags(id)...)...)
+	s.nodes[id] = s.command("./start.sh", append([]string{fmt.Sprint(id)}, s.flags[id]...)...)
 	s.nodes[id].Stderr = log
 	must(s.t, errors.Join(s.nodes[id].Start(), log.Close()))
 }
