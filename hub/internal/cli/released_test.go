@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"os"
 	"reflect"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -36,10 +37,40 @@ func baseline(t *testing.T, file string) []string {
 	return strings.Split(strings.TrimSpace(string(text)), "\n")
 }
 
-// changelogNames reports whether the changelog has a name as a code span of its own.
+// changelogNames reports whether the changelog has a name as a code span of its own, in its section about the time since the release.
 func changelogNames(t *testing.T, name string) bool {
 	t.Helper()
-	return strings.Contains(strings.Join(baseline(t, changelog), "\n"), "`"+name+"`")
+	sections := strings.Split(strings.Join(baseline(t, changelog), "\n"), "\n## ")
+	return strings.Contains(sections[1], "`"+name+"`")
+}
+
+// The steps from every earlier release are taken with today's program. A sentence that says "gone" may name what no longer exists.
+func TestTheChangelogsCommandsExist(t *testing.T) {
+	span, word, checked := regexp.MustCompile("`payhub ([^`]+)`"), regexp.MustCompile(`^[a-z-]+$`), 0
+	root := rootCommand(&kit.App{})
+	for sentence := range strings.SplitSeq(strings.Join(baseline(t, changelog), " "), ". ") {
+		if strings.Contains(sentence, " gone") {
+			continue
+		}
+		for _, match := range span.FindAllStringSubmatch(sentence, -1) {
+			checked++
+			command, rest, err := root.Find(strings.Fields(match[1]))
+			if err != nil {
+				t.Errorf("%s: %v", match[0], err)
+				continue
+			}
+			for i, argument := range rest {
+				name, isFlag := strings.CutPrefix(argument, "--")
+				isSubcommand := !isFlag && i == 0 && command.HasSubCommands() && word.MatchString(argument)
+				if isSubcommand || isFlag && command.Flag(name) == nil {
+					t.Errorf("%s: %s has no %s", match[0], command.CommandPath(), argument)
+				}
+			}
+		}
+	}
+	if checked == 0 {
+		t.Error("the changelog has no command")
+	}
 }
 
 // surfaceName returns the name by which the changelog retires a line of the surface: `payhub batch list`, `payhub batch list --all`

@@ -48,9 +48,14 @@ func runScenarios(ctx context.Context, warnings io.Writer, path string, files []
 		fmt.Fprintln(warnings, "warning:", warning)
 	}
 	for _, c := range report.Cases {
-		if len(c.Problems) > 0 {
-			return fmt.Errorf("%d of %d cases fail, first %s: %s: %s", report.Failed(), len(report.Cases), c.File, c.Name, c.Problems[0])
+		if len(c.Problems) == 0 {
+			continue
 		}
+		problem := c.Problems[0]
+		if c.DefaultFlow != "" {
+			problem += " (the case names no flow, so it ran " + c.DefaultFlow + ")"
+		}
+		return fmt.Errorf("%d of %d cases fail, first %s: %s: %s", report.Failed(), len(report.Cases), c.File, c.Name, problem)
 	}
 	return nil
 }
