@@ -103,10 +103,10 @@ func (p *payments) events(ctx context.Context, r *record.Record) ([]paymentEvent
 
 // observe compares a payment with what it was before, if the stream has updates.
 func (p *payments) observe(f *followed) public.Change {
-	if !p.updates || !f.HasLegs() {
+	if !p.updates {
 		return public.Unchanged
 	}
-	return f.changes.Observe(f.Payment())
+	return f.Observe(&f.changes)
 }
 
 // reservedBefore returns the event that an atomic transfer implies, because consumers expect RESERVED before each COMMITTED.

@@ -25,19 +25,11 @@ const (
 	mayBeOfCreator = "(created_by = ? OR created_by = '' AND " + lacksAccessColumns + ")"
 )
 
-// accessColumns returns the columns of a row with some stored facts.
-func (f *facts) accessColumns(stored string) accessColumns {
-	if f.Payment == nil {
-		return accessOfVariables(stored)
-	}
-	return accessOf(f.Payment, f.Payment.Status())
-}
-
 // accessOf returns the columns of a payment with a status.
 func accessOf(p *payment.Payment, status contract.Status) accessColumns {
 	c := accessColumns{createdBy: p.Terms.CreatedBy}
 	switch {
-	case rejectedByHook(p):
+	case p.Failure != nil && p.Failure.ByHook:
 		c.failureSource = failedByHook
 	case status.State != contract.Aborted && status.State != contract.InDoubt:
 	case status.Step == contract.VarPayeeLookup, status.Step == contract.VarCredit:
@@ -45,8 +37,6 @@ func accessOf(p *payment.Payment, status contract.Status) accessColumns {
 	}
 	return c
 }
-
-func rejectedByHook(p *payment.Payment) bool { return p.Failure != nil && p.Failure.ByHook }
 
 // ofCreator narrows the rows to those that may be a creator's.
 func (c *paymentCondition) ofCreator(creator string) {

@@ -79,25 +79,6 @@ func (t *transaction) storedOf(stored map[int64]*storedPayment, key int64) *stor
 	return t.storedPayments([]int64{key})[key]
 }
 
-// transferID is the transaction id of a row after a change, which may be nil. It is empty unless the row is a transfer's.
-func transferID(row *storedPayment, change *PaymentChange) (id string) {
-	if row == nil {
-		return ""
-	}
-	if hasLegs(row.facts) {
-		return readFacts([]byte(row.facts)).TransactionID
-	}
-	known := map[string]json.RawMessage{}
-	readLenient([]byte(row.facts), &known)
-	if change != nil {
-		maps.Copy(known, change.Facts)
-	}
-	if kindOf(known) == kindTransfer || known[factStatus] != nil {
-		readLenient(known[contract.VarTransactionID], &id)
-	}
-	return id
-}
-
 // unlist deletes the row of a transfer that has not ended, if it was written.
 func (t *transaction) unlist(key int64, row *storedPayment, counted counts, sums batchTallies) {
 	if row.kind != kindTransfer {

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/record"
@@ -18,22 +17,14 @@ import (
 
 // legFacts are the facts of a payment with legs. Its variables contribute only labels.
 type legFacts struct {
-	Payment *payment.Payment `json:"$payment"` // hasLegs relies on its being first
+	Payment *payment.Payment `json:"$payment"` // It must be first, for legFactsPrefix.
 	labels
 }
 
 const legFactsPrefix = `{"$payment":`
 
-// hasLegs reports whether stored facts are legFacts.
-func hasLegs(facts string) bool { return strings.HasPrefix(facts, legFactsPrefix) }
-
-// opensLegs reports whether the change has the first entry of a payment with legs.
-func (c *PaymentChange) opensLegs() bool {
-	return len(c.Journal) > 0 && journal.Entry(c.Journal[0]).Opens()
-}
-
-// paymentWithLegs folds the new entries of a journal, and writes the payment's row from the result.
-func (t *transaction) paymentWithLegs(key int64, before *storedPayment, change *PaymentChange, counted counts, sums batchTallies) {
+// foldPayment folds the new entries of a journal, and writes the payment's row from the result.
+func (t *transaction) foldPayment(key int64, before *storedPayment, change *PaymentChange, counted counts, sums batchTallies) {
 	if change.ChangedAt == 0 {
 		return
 	}

@@ -1,7 +1,6 @@
 package ops
 
 import (
-	"cmp"
 	"encoding/json"
 	"maps"
 	"slices"
@@ -26,12 +25,7 @@ func (t *transaction) payments(c *Changes) (ended []int64) {
 	counted, sums := counts{}, batchTallies{}
 	t.called(c, stored, counted, sums)
 	for _, key := range slices.Sorted(maps.Keys(c.Payments)) {
-		before, change := stored[key], c.Payments[key]
-		switch {
-		case before == nil:
-		case hasLegs(before.facts) || change.opensLegs():
-			t.paymentWithLegs(key, before, change, counted, sums)
-		case t.payment(key, before, change, counted, sums):
+		if before := stored[key]; before != nil && t.writePayment(key, before, c.Payments[key], counted, sums) {
 			ended = append(ended, key)
 		}
 	}
@@ -59,9 +53,9 @@ func (t *transaction) begun(c *Changes, stored map[int64]*storedPayment) {
 	var late []int64
 	for key, change := range c.Payments {
 		// Without a journal, an instance is a payment from the moment when it has an id, and its amount is none that is empty.
-		opens := change.opensLegs() || change.opensWithoutLegs()
 		named := change.sets(contract.VarTransactionID, contract.VarAmount, contract.VarBody)
-		if stored[key] != nil || !opens && !named && !change.sets(resultFacts...) { // a called instance's results count for its caller
+		hasResults := change.sets(resultFacts...) // Those of a called instance count for its caller.
+		if stored[key] != nil || !change.opensPayment() && !named && !hasResults {
 			continue
 		}
 		stored[key] = &storedPayment{startedAt: change.ChangedAt}
@@ -109,78 +103,6 @@ const putPayment = `INSERT INTO payments (instance_key, kind, transaction_id, cl
 	payee_tenant = excluded.payee_tenant, payer = excluded.payer, payee = excluded.payee, payer_fsp = excluded.payer_fsp, payee_fsp = excluded.payee_fsp,
 	amount = excluded.amount, amount_sorted = excluded.amount_sorted, currency = excluded.currency, batch_id = excluded.batch_id, state = excluded.state,
 	reason = excluded.reason, code = excluded.code, failures = excluded.failures, changed_at = excluded.changed_at, ended_at = excluded.ended_at, facts = excluded.facts`
-
-// payment writes one payment, and what it can be found by. mayChange says that it has ended, and may come to another state all the same.
-func (t *transaction) payment(key int64, before *storedPayment, change *PaymentChange, counted counts, sums batchTallies) (mayChange bool) {
-	known := map[string]json.RawMessage{}
-	if before.facts != "" {
-		if err := json.Unmarshal([]byte(before.facts), &known); err != nil {
-			t.fail(err)
-			return false
-		}
-	}
-	maps.Copy(known, change.Facts)
-	noteObservedEvents(t, key, known[factJournal], before.startedAt, change)
-	original := noteRequestEvents(t, key, known, change)
-	applyJournal(known, change.Journal)
-	noteReferences(known, change.Journal)
-	text, err := json.Marshal(known)
-	if err != nil {
-		t.fail(err)
-		return false
-	}
-	kind := kindTransfer
-	if known[factStatus] == nil { // without a journal, only the variables tell
-		kind = kindOf(known)
-	}
-	if kind == "" {
-		return false
-	}
-	if before.kind != "" && before.kind != kind { // the index on the kind is not changed otherwise
-		t.exec("DELETE FROM payments WHERE instance_key = ?", key)
-		if before.kind == kindTransfer { // the variables that make it a request came in a later batch of records
-			counted[countedAt(before.startedAt, measureStarted)]--
-		}
-	}
-	f, endedAt := readFacts(text), max(before.endedAt, change.EndedAt)
-	old := readFacts([]byte(before.facts))
-	named := before.nameRows(&old)
-	if kind == kindRequest && original.CreatedAt != 0 {
-		moveStart(t, key, before, original.CreatedAt)
-		endedAt = min(endedAt, cmp.Or(original.CompletedAt, endedAt))
-	}
-	state, reason, code := statusOf(kind, text, endedAt > 0)
-	access := accessOfVariables(string(text))
-	t.exec(putPayment, key, kind, f.TransactionID, f.Labels.ClientRef, f.Labels.CorrelationID, f.Tenant, f.PayeeTenant, partyText(f.Payer), partyText(f.Payee),
-		f.payerFSP(), f.payeeFSP(), f.Amount.Value, sortedAmount(f.Amount.Value), f.Amount.Currency, f.Labels.BatchID, state, reason, code,
-		before.failures+change.Failures, before.startedAt, change.ChangedAt, endedAt, string(text),
-		access.createdBy, access.failureSource, state, change.ChangedAt)
-	t.addNames(key, named, f.nameRows(before.startedAt))
-	if before.kind == kindTransfer {
-		counted.tenantVolume(&old, before, -1)
-	}
-	after := storedPayment{kind: kind, state: state, code: code, facts: string(text), startedAt: before.startedAt, endedAt: endedAt}
-	counted.tenantVolume(&f, &after, 1)
-	if f.Labels.BatchRow > 0 {
-		sums.note(before, kind, &f, state)
-	}
-	if kind == kindTransfer {
-		if before.kind != kindTransfer {
-			counted.add(before.startedAt, measureStarted)
-		}
-		if before.endedAt > 0 && before.state != state {
-			counted.move(endedAt, measureEnded+before.state, measureEnded+state)
-			counted.volume(endedAt, f.Amount, before.state, -1)
-			counted.volume(endedAt, f.Amount, state, 1)
-		}
-		if before.endedAt == 0 && endedAt > 0 {
-			counted.add(endedAt, measureEnded+state)
-			counted.volume(endedAt, f.Amount, state, 1)
-			counted.add(endedAt, latencyMeasure(endedAt-before.startedAt))
-		}
-	}
-	return endedAt > 0 && f.mayChange(contract.State(state))
-}
 
 // fail keeps the first error.
 func (t *transaction) fail(err error) {

@@ -13,7 +13,7 @@ func (s *Store) GrantsOf(ctx context.Context, tenant string, ids []string) (map[
 	corrections := map[string]string{} // the id of each one's original
 	note := func(r *PaymentRecord) error {
 		switch {
-		case r.Payment == nil, r.Payment.Terms.Owner() != tenant:
+		case r.Payment.Terms.Owner() != tenant:
 		case r.Details.Grant != "":
 			grants[r.TransactionID] = r.Details.Grant
 		case r.Payment.Terms.PassesOn():

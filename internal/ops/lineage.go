@@ -76,13 +76,13 @@ func (s lineageSource) Booking(payout *payment.Payment, id string) (*payment.Pay
 	return nil, err
 }
 
-// named lists the payments with legs that are found by a name, oldest first.
+// named lists the payments that are found by a name and can be part of a lineage, oldest first.
 func (s lineageSource) named(name string) (all []Transfer, err error) {
 	var c condition
 	c.where("instance_key IN (SELECT instance_key FROM payment_names WHERE name = ?)", name)
 	c.within("started_at", s.started)
 	err = eachPage(s.ctx, s.store, transferList, c, "startedAt", func(t *Transfer) error {
-		if t.Payment != nil && len(t.Payment.Legs) > 0 {
+		if t.Payment.CheckAdjustable() == nil && len(t.Payment.Legs) > 0 {
 			all = append(all, *t)
 		}
 		return nil

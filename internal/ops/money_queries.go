@@ -75,7 +75,7 @@ func (s *Store) EachWithRunningFlow(ctx context.Context, visit func(*payment.Pay
 			return err
 		}
 		for _, t := range rows {
-			if after = t.InstanceKey; t.Payment != nil {
+			if after = t.InstanceKey; t.HasJournal() {
 				visit(t.Payment, t.InstanceKey)
 			}
 		}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/phee/observer"
+	"github.com/payhub/payhub/internal/phee/rowfacts"
 )
 
 // Late is what has changed about a payment after its end.
@@ -24,7 +25,7 @@ type Late struct {
 // that is to come.
 func (t *Transfer) CompletedAt() int64 {
 	switch {
-	case t.Late == nil || t.Payment != nil || t.State == t.Late.EndedAs:
+	case t.Late == nil || t.State == t.Late.EndedAs:
 		return t.EndedAt
 	case contract.State(t.State).Final():
 		return t.Late.ChangedAt
@@ -142,7 +143,7 @@ func (t *transaction) after(key int64) {
 	if hasLegs(facts) { // only its journal changes it
 		return
 	}
-	given, f := ownStatus([]byte(facts), true), readFacts([]byte(facts))
+	given, f := rowfacts.Status([]byte(facts), true), readFacts([]byte(facts))
 	if kind != kindTransfer || endedAt == 0 || !f.mayChange(given.State) {
 		return
 	}
@@ -157,7 +158,7 @@ func (t *transaction) after(key int64) {
 	}
 	if charge.Value != "" {
 		f.Movements.Book.Charge = charge
-		facts = withFact(facts, contract.VarBook, f.Movements.Book)
+		facts = rowfacts.WithResult(facts, contract.VarBook, f.Movements.Book)
 	}
 	t.exec("UPDATE payments SET state = ?, reason = ?, code = ?, changed_at = ?, late = ?, facts = ? WHERE instance_key = ?",
 		string(now.State), now.Reason, string(now.Code), max(changedAt, newest), string(text), facts, key)

@@ -33,7 +33,7 @@ func (s *Store) OpenAmountsAt(ctx context.Context, tenant string, before int64) 
 		c.where(everOpen[kind])
 		c.within("started_at", started)
 		err := eachPage(ctx, s, transferList, c, "startedAt", func(t *Transfer) error {
-			if t.Payment == nil {
+			if t.Payment.CheckAdjustable() != nil {
 				return nil
 			}
 			l, err := s.loadLineageWithin(ctx, t.Payment, started)

@@ -76,7 +76,7 @@ type openMoney[T any] struct {
 }
 
 func (o openMoney[T]) of(ctx context.Context, t Transfer) ([]T, error) {
-	if t.Payment == nil { // Without legs it has no money, whatever its columns say.
+	if t.Payment.CheckAdjustable() != nil { // It has no lineage, whatever its columns say.
 		return nil, nil
 	}
 	l, err := o.store.loadLineage(ctx, t.Payment)

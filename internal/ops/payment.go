@@ -182,34 +182,8 @@ func amountless(text json.RawMessage) bool {
 	return string(text) != "null" && json.Unmarshal(text, &amount) == nil && amount == contract.Amount{}
 }
 
-// The members of a row's facts that come from the payment's journal.
-const (
-	factJournal    = "$journal"    // the folded journal, while entries can change the status
-	factReferences = "$references" // those of providers, which may arrive after the end
-	factStatus     = "$status"     // the status by the journal
-	factOwnPayout  = "$ownPayout"  // a task of the flow's own has paid the payee
-	factCollection = "$collection" // it was ordered as a collection
-)
-
 // factSteps is set if the instance has had a money task.
 const factSteps = "$steps"
-
-// withoutJournal is the status of a payment with money tasks whose journal has not reached the store.
-var withoutJournal = contract.Status{
-	State: contract.InDoubt,
-	Reason: "the operations store lacks this payment's journal, so it cannot tell the state. If Kafka or a rebuild fills the store, " +
-		"add journal to filter.include of that exporter. The payment API has the true state",
-}
-
-// statusOf gives the state of a payment or request, why, and the code of a rejection.
-func statusOf(kind string, known []byte, ended bool) (state, reason, code string) {
-	if kind == kindRequest {
-		s := contract.RequestStateOf(known)
-		return string(s.State), s.Reason, string(s.Code)
-	}
-	s := ownStatus(known, ended)
-	return string(s.State), s.Reason, string(s.Code)
-}
 
 // payerFSP and payeeFSP name the institutions: as the scheme says, or the caller, or else the tenant.
 func (f *facts) payerFSP() string { return firstOf(f.PayerLookup.FSP, f.Payer.FSP, f.Tenant) }
@@ -250,8 +224,8 @@ func (f *facts) names() []string {
 // longestName is the longest text in bytes that a payment is found by: an index has no room for longer ones.
 const longestName = 200
 
-// details are what a payment shows beside its head line.
-func (f *facts) details(known []byte) TransferDetails {
+// details returns what every kind of row shows beside its head line.
+func (f *facts) details() TransferDetails {
 	d := TransferDetails{
 		Payer:   TransferParty{Type: f.Payer.Type, ID: f.Payer.ID, FSP: f.payerFSP(), Account: f.PayerLookup.Account},
 		Payee:   TransferParty{Type: f.Payee.Type, ID: f.Payee.ID, FSP: f.payeeFSP(), Account: firstOf(f.PayeeLookup.Account, f.Account), Fee: f.Quote.Fee.Value, FeeCurrency: f.Quote.Fee.Currency},
@@ -259,38 +233,6 @@ func (f *facts) details(known []byte) TransferDetails {
 		AuthType: f.Labels.AuthType, Note: f.Labels.Note, BatchID: f.Labels.BatchID, BatchRow: f.Labels.BatchRow, Institution: f.Labels.Institution,
 	}
 	d.RequestID, d.TraceID = f.Labels.RequestID, f.Labels.traceID()
-	if f.Payment != nil {
-		d.addLegs(f.Payment)
-		t := f.Payment.Terms
-		d.Kind, d.CreatedBy = string(t.Kind), t.CreatedBy
-		d.StartedBy, d.Grant = t.ParentID(), t.Granted().Grant
-		for _, start := range f.Payment.Flow.Granted {
-			d.Granted = append(d.Granted, start.TransactionID)
-		}
-		d.Payer.Name, d.Payer.BankCode = t.From.Name, t.From.BankCode
-		d.Payee.Name, d.Payee.BankCode = t.To.Name, t.To.BankCode
-		return d
-	}
-	d.TransferID, d.CreatedBy = contract.RequestStateOf(known).TransactionID, f.Labels.RequestedBy
-	d.Payer.setFee(payment.Total(f.Movements.Book.Charge, f.HookFee.Fee))
-	// A scheme's flow may debit another amount or currency, which its variables do not record.
-	if atTenants := f.Tenant != "" && f.PayeeTenant != ""; atTenants {
-		d.Debit = payment.Total(f.Amount, f.Movements.Book.Charge, f.HookFee.Fee)
-	}
-	for _, m := range []struct {
-		operation contract.Operation
-		tenant    string
-		result    contract.Result
-	}{
-		{contract.OpHold, f.Tenant, f.Movements.Hold},
-		{contract.OpCredit, f.PayeeTenant, f.Movements.Credit},
-		{contract.OpBook, f.Tenant, f.Movements.Book},
-		{contract.OpRelease, f.Tenant, f.Movements.Release},
-	} {
-		if m.result.Outcome != "" {
-			d.Movements = append(d.Movements, Movement{Operation: m.operation, Tenant: m.tenant, Key: contract.Key(firstOf(f.Incoming, f.TransactionID), m.operation), Result: m.result})
-		}
-	}
 	return d
 }
 

@@ -2,42 +2,12 @@ package ops
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"slices"
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/payment"
-	"github.com/payhub/payhub/internal/payment/journal"
 )
-
-// ReadPayment returns the payment that a tenant owns under a transaction id, and the key of its instance, or ErrNotFound. The record
-// outlives the engine's, and may be slightly behind it. Its terms lack the callback token.
-//
-// A payment with legs is the fold of its journal. That of a released flow is translated from its variables, and has Inferred set.
-func (s *Store) ReadPayment(ctx context.Context, tenant, transactionID string) (p *payment.Payment, instance int64, err error) {
-	const query = `SELECT instance_key, state, reason, code, started_at, ended_at, facts FROM payments
-		WHERE kind = ? AND transaction_id = ? AND ` + paymentOwner + ` = ?
-		AND instance_key IN (SELECT instance_key FROM payment_names WHERE name = ?) ORDER BY started_at DESC, instance_key DESC LIMIT 1`
-	var status contract.Status
-	var startedAt, endedAt int64
-	var known string
-	err = s.one(ctx, query, []any{kindTransfer, transactionID, tenant, transactionID}, func(r row) error {
-		return r.Scan(&instance, &status.State, &status.Reason, &status.Code, &startedAt, &endedAt, &known)
-	})
-	if err != nil {
-		return nil, 0, err
-	}
-	if hasLegs(known) {
-		return readFacts([]byte(known)).Payment, instance, nil
-	}
-	p = journal.FromVariables([]byte(known), endedAt > 0, status)
-	p.History.AcceptedAt = startedAt
-	if status.State.Final() && endedAt > 0 {
-		p.History.Final, p.History.ChangedAt = status.State, endedAt
-	}
-	return p, instance, nil
-}
 
 // factsOf describes a payment with legs.
 func factsOf(p *payment.Payment, l labels) facts {
@@ -101,7 +71,7 @@ func providerReferences(p *payment.Payment) []string {
 		return nil
 	}
 	references := slices.Concat(shortReferences(p), p.Terms.Evidence.Mentions, []string{p.Terms.Received})
-	for _, o := range p.Operations {
+	for _, o := range p.Admitted() {
 		references = append(references, o.ProviderReference)
 		if o.Notice != nil {
 			references = append(references, o.Notice.ProviderReference)
@@ -112,6 +82,13 @@ func providerReferences(p *payment.Payment) []string {
 
 // addLegs completes the details of a payment with legs.
 func (d *TransferDetails) addLegs(p *payment.Payment) {
+	t := p.Terms
+	d.Kind, d.CreatedBy, d.StartedBy, d.Grant = string(t.Kind), t.CreatedBy, t.ParentID(), t.Granted().Grant
+	for _, start := range p.Flow.Granted {
+		d.Granted = append(d.Granted, start.TransactionID)
+	}
+	d.Payer.Name, d.Payer.BankCode = t.From.Name, t.From.BankCode
+	d.Payee.Name, d.Payee.BankCode = t.To.Name, t.To.BankCode
 	d.Legs = p.Statement()
 	d.AuthType = cmp.Or(d.AuthType, "NONE") // A flow with legs has no variable for this constant.
 	d.Payer.setFee(payment.FeeOf(p, payment.PayerBears))

@@ -10,7 +10,8 @@ import (
 // maxNamed bounds a search by reference. A text that more payments share is a party or an amount.
 const maxNamed = 200
 
-// PaymentsNamed returns the payments with legs that are found by a reference. It returns none if the text is too common to be one.
+// PaymentsNamed returns the payments that are found by a reference, and whose journals the store has. It returns none if the text is too
+// common to be a reference.
 func (s *Store) PaymentsNamed(ctx context.Context, reference string) (payments []*payment.Payment, err error) {
 	const condition = "instance_key IN (SELECT instance_key FROM payment_names WHERE name = ? LIMIT ?)"
 	named, err := s.transfersWhere(ctx, condition, []any{storable(reference), maxNamed})
@@ -18,7 +19,7 @@ func (s *Store) PaymentsNamed(ctx context.Context, reference string) (payments [
 		return nil, err
 	}
 	for _, t := range named {
-		if t.Payment != nil && t.Payment.Inferred == nil {
+		if t.HasJournal() {
 			payments = append(payments, t.Payment)
 		}
 	}
@@ -27,10 +28,10 @@ func (s *Store) PaymentsNamed(ctx context.Context, reference string) (payments [
 
 // shortReferences are the second names of the operations that a payment, which may be nil, has sent to rails.
 func shortReferences(p *payment.Payment) (references []string) {
-	if p == nil || p.Inferred != nil || p.Terms.Received != "" {
+	if p == nil || p.Terms.Received != "" {
 		return nil
 	}
-	for _, o := range p.Operations {
+	for _, o := range p.Admitted() {
 		if o.Kind == payment.Payout || o.Kind == payment.Collect {
 			references = append(references, rail.ShortReference(o.Reference))
 		}

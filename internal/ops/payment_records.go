@@ -10,16 +10,8 @@ import (
 	"github.com/payhub/payhub/internal/payment"
 )
 
-// PaymentRecord is a payment with what reconciliation needs beyond its line in a list.
-type PaymentRecord struct {
-	Transfer
-	// Providers are the references that providers gave a released flow's payment, by kind.
-	Providers map[string]string
-	// HookFee is the fee that a hook added to a released flow's payment.
-	HookFee contract.HookFee
-	// PaidByOwnTask reports that a released flow paid the payee by a task of its own, and ordered no credit at an account system.
-	PaidByOwnTask bool
-}
+// PaymentRecord is a payment that is read in bulk, and so has no summary.
+type PaymentRecord struct{ Transfer }
 
 // References are the names that callers, schemes and providers have for the payment.
 func (r *PaymentRecord) References() []string {
@@ -27,7 +19,7 @@ func (r *PaymentRecord) References() []string {
 	for _, m := range r.Details.Movements {
 		names = append(names, m.Reference)
 	}
-	names = slices.AppendSeq(names, maps.Values(r.Providers))
+	names = slices.AppendSeq(names, maps.Values(r.Payment.ProviderReferences()))
 	names = append(names, shortReferences(r.Payment)...)
 	slices.Sort(names)
 	return slices.DeleteFunc(slices.Compact(names), func(name string) bool { return name == "" })
@@ -42,8 +34,7 @@ func NewPaymentRecords(s *Store) PaymentRecords { return PaymentRecords{s} }
 var recordList = listing[PaymentRecord]{
 	columns: transferList.columns, table: "payments", key: "instance_key", sorts: transferList.sorts, first: "startedAt",
 	scan: func(r row, p *PaymentRecord) error {
-		f, err := scanTransfer(r, &p.Transfer)
-		p.Providers, p.HookFee, p.PaidByOwnTask = f.References, f.HookFee, f.OwnPayout
+		_, err := scanTransfer(r, &p.Transfer)
 		return err
 	},
 }

@@ -65,18 +65,14 @@ func (r *rewind) saveTail(ctx context.Context) error {
 }
 
 // relatedKeys returns the older payments that the recovery of a payment reads. A refund is reserved against its original and that payment's
-// other refunds. The id of a payment without legs is found through the earlier uses of its idempotency key.
+// other refunds.
 func relatedKeys(t *transaction, f facts) (keys []int64) {
 	for _, id := range slices.Compact(append([]string{f.Original}, drawnNames(f.Payment)...)) {
 		if id != "" {
 			keys = append(keys, readKeys(t, "SELECT instance_key FROM payment_names WHERE name = ?", storable(id))...)
 		}
 	}
-	if f.Payment == nil && f.Labels.CorrelationID != "" {
-		const sameKey = "SELECT instance_key FROM payment_names JOIN payments USING (instance_key) WHERE name = ? AND correlation_id = name"
-		keys = append(keys, readKeys(t, sameKey, storable(f.Labels.CorrelationID))...)
-	}
-	return keys
+	return append(keys, earlierUsesOfKey(t, f)...)
 }
 
 // withRelated adds the related payments to some keys, and theirs in turn: a correction can draw on another correction.

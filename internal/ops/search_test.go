@@ -33,8 +33,8 @@ func TestAmountsAreReadAsClerksWriteThem(t *testing.T) {
 
 // addReceived stores a payment of a released flow as every release has: with its names as they were written.
 func addReceived(t *testing.T, d database, key int, receipt, amount, currency string) {
-	references := map[string]string{releasedReceipt: receipt}
-	known, err := json.Marshal(map[string]any{"transactionId": fmt.Sprint("t-", key), factReferences: references})
+	references := map[string]string{mpesaReceipt: receipt}
+	known, err := json.Marshal(map[string]any{"transactionId": fmt.Sprint("t-", key), "$references": references})
 	const insert = `INSERT INTO payments (instance_key, kind, transaction_id, client_ref, correlation_id, tenant, payee_tenant, payer, payee,
 		payer_fsp, payee_fsp, amount, amount_sorted, currency, batch_id, state, reason, code, failures, started_at, changed_at, ended_at, facts)
 		VALUES (?, 'TRANSFER', ?, '', '', '', 'green', '', '', '', '', ?, ?, ?, '', 'COMMITTED', '', '', 0, ?, 1, 1, ?)`

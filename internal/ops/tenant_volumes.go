@@ -12,14 +12,8 @@ type viewers struct{ tenant, payee string }
 
 // viewersOf is the condition of payments in tenantViews.
 func viewersOf(f *facts, p *storedPayment) viewers {
-	var byHook bool
-	if f.Payment != nil {
-		byHook = rejectedByHook(f.Payment)
-	} else {
-		byHook = accessOfVariables(p.facts).failureSource == failedByHook
-	}
 	public := slices.Contains([]contract.Code{"", contract.CodePayeeRejected, contract.CodeHookFailed}, contract.Code(p.code))
-	if f.Tenant != "" && byHook && !public {
+	if f.Tenant != "" && !public && f.accessColumns(p.facts).failureSource == failedByHook {
 		return viewers{tenant: f.Tenant}
 	}
 	return viewers{f.Tenant, f.PayeeTenant}

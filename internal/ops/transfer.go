@@ -31,9 +31,13 @@ type Transfer struct {
 	Steps []Step `json:"steps,omitempty"`
 	// Details are what else is known.
 	Details TransferDetails `json:"details"`
-	// Payment is the fold of the journal of a payment with legs, and nil for any other. EndedAt is then when it became final.
+	// Payment is the payment as package journal reads it, and nil for a request. Its terms lack the callback token.
 	Payment *payment.Payment `json:"-"`
 }
+
+// HasJournal reports whether Payment is the fold of its journal. EndedAt is then when it became final. Otherwise the store has only some
+// variables, so the engine knows more of the terms and of the history.
+func (t *Transfer) HasJournal() bool { return t.Payment != nil && t.Payment.History.Length > 0 }
 
 // IsImported reports whether the payment is one of Payment Hub EE's. It has no instance, and no row in the store.
 func (t *Transfer) IsImported() bool { return t.InstanceKey == 0 }
@@ -42,7 +46,7 @@ func (t *Transfer) IsImported() bool { return t.InstanceKey == 0 }
 type TransferDetails struct {
 	Payer TransferParty `json:"payer"`
 	Payee TransferParty `json:"payee"`
-	// Debit is what the payment costs its payer, fees included. It is absent if a released flow does not record that.
+	// Debit is what the payment costs its payer, fees included. It is absent if the flow does not record that.
 	Debit contract.Amount `json:"debit,omitzero"`
 	// Legs are the debits and credits of a payment with legs.
 	Legs []payment.Line `json:"legs,omitempty"`
@@ -117,4 +121,12 @@ type Movement struct {
 	State string `json:"state,omitempty"`
 	// Resendable is true if an operator can decide resend.
 	Resendable bool `json:"resendable,omitempty"`
+}
+
+// OperationOf returns the operation that the hub has admitted for a movement. It is nil if only a flow has reported the movement.
+func (t *Transfer) OperationOf(m Movement) *payment.Operation {
+	if t.Payment == nil {
+		return nil
+	}
+	return t.Payment.AdmittedOperation(m.Key)
 }

@@ -148,28 +148,32 @@ func narrowLegs(ctx context.Context, legs []payment.Line) {
 	public.HideOtherLegs(legs, func(tenant string) bool { return inScope(ctx, tenant) })
 }
 
-// forSight returns the payment of a row. That of a request, or of a flow without legs, has only what [public.Viewer.SightOf] reads.
+// forSight returns the payment of a row. That of a request has only what [public.Viewer.SightOf] reads.
 func (t *Transfer) forSight() (*payment.Payment, contract.Status) {
 	if t.Payment != nil {
 		return t.Payment, t.Payment.Status()
 	}
 	p := &payment.Payment{Terms: payment.Terms{TransactionID: t.TransactionID, Tenant: t.Tenant, PayeeTenant: t.PayeeTenant}}
-	status := contract.Status{State: contract.State(t.State), Code: contract.Code(t.Details.Code), Reason: t.Reason}
+	status := t.storedStatus()
 	if t.Tenant == "" {
 		p.Terms.PayerRail = "scheme"
 	}
-	if t.Request && t.Details.Original == "" {
+	if t.Details.Original == "" {
 		p.Terms.Kind = payment.KindRequest
 	}
-	if t.Request && t.State == string(contract.RequestRejected) {
+	if t.State == string(contract.RequestRejected) {
 		status.State = contract.Aborted
 	}
-	for _, m := range t.Details.Movements {
-		if m.Outcome != contract.Done && status.Step == "" {
-			status.Step = string(m.Operation)
-		}
-	}
 	return p, status
+}
+
+// storedStatus is the status by the row's columns. Its step is the first operation that is not done.
+func (t *Transfer) storedStatus() contract.Status {
+	status := contract.Status{State: contract.State(t.State), Code: contract.Code(t.Details.Code), Reason: t.Reason}
+	if i := slices.IndexFunc(t.Details.Movements, func(m Movement) bool { return m.Outcome != contract.Done }); i >= 0 {
+		status.Step = string(t.Details.Movements[i].Operation)
+	}
+	return status
 }
 
 // sharesFailure keeps a search by error from finding the failures that [Transfer.narrow] replaces.

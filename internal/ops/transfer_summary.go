@@ -91,25 +91,11 @@ const (
 	doubtFlowStopped  = "FLOW_STOPPED"
 )
 
-// releasedReceipt is the reference under which a released M-PESA flow stores its receipt.
-const releasedReceipt = "mpesaReceiptNumber"
-
-// summaryOf returns the whole summary of a row. [Transfer.narrow] removes what a viewer may not know.
-func summaryOf(t *Transfer, f *facts) *TransferSummary {
-	s := &TransferSummary{ReasonCode: t.Details.Code}
+// summaryOf returns the whole summary of a payment. [Transfer.narrow] removes what a viewer may not know.
+func summaryOf(t *Transfer) *TransferSummary {
+	p, s := t.Payment, &TransferSummary{ReasonCode: t.Details.Code}
 	if t.State == string(contract.InDoubt) {
-		s.ReasonCode = doubtOf(f.Payment)
-	}
-	p := f.Payment
-	if p == nil {
-		s.Kind, s.PayerName, s.PayeeName = string(releasedKind(t, f)), f.PayerLookup.Name, f.PayeeLookup.Name
-		s.Receipt = f.References[releasedReceipt]
-		for _, m := range t.Details.Movements {
-			if m.Source == contract.SourceScheme {
-				s.Receipt = cmp.Or(s.Receipt, m.Reference)
-			}
-		}
-		return s
+		s.ReasonCode = doubtOf(p)
 	}
 	stated := payment.Describe(p)
 	s.Kind, s.PayerName, s.PayeeName = string(p.Terms.KindOrDefault()), stated.Payer.Name, stated.Payee.Name
@@ -150,28 +136,9 @@ func receiptOf(legs []payment.Line) string {
 	return ""
 }
 
-// releasedKind is the kind of a request, or of a payment without legs.
-func releasedKind(t *Transfer, f *facts) payment.InstructionKind {
-	switch {
-	case f.Original != "":
-		return payment.KindRefund
-	case t.Request:
-		return payment.KindRequest
-	case f.Tenant == "":
-		return payment.KindIncoming
-	case f.Labels.Collection, f.Movements.Hold.Source == contract.SourceScheme:
-		return payment.KindCollection
-	case f.PayeeTenant == "", f.OwnPayout, f.Movements.Credit.Source == contract.SourceScheme:
-		return payment.KindPayout
-	}
-	return payment.KindTransfer
-}
-
-// doubtOf returns the cause for which a payment is IN_DOUBT. It is nil for a released flow, which records no cause.
+// doubtOf returns the cause for which a payment is IN_DOUBT.
 func doubtOf(p *payment.Payment) string {
 	switch {
-	case p == nil:
-		return doubtUnknown
 	case p.Unreadable != "" || len(p.Legs) == 0:
 		return doubtUnreadable
 	case p.DoubtfulClaim() != nil:

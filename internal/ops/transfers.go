@@ -66,7 +66,7 @@ var transferList = listing[Transfer]{
 	first: "startedAt",
 	scan: func(r row, t *Transfer) error {
 		f, err := scanTransfer(r, t)
-		t.Details.Summary = summaryOf(t, &f)
+		t.Details.Summary = f.summarize(t)
 		return err
 	},
 }
@@ -79,11 +79,9 @@ func scanTransfer(r row, t *Transfer) (facts, error) {
 		&t.Amount, &t.Currency, &t.State, &t.Reason, &code, &failures, &t.StartedAt, &t.ChangedAt, &t.EndedAt, &late, &known, &t.HasIncident)
 	t.Request = kind == kindRequest
 	f := readFacts([]byte(known))
-	t.Details = f.details([]byte(known))
+	t.Details = f.details()
 	t.Details.Code, t.Details.FailedAttempts = code, failures
-	if f.Payment != nil {
-		t.Payment, t.Late = f.Payment, lateOf(f.Payment)
-	}
+	f.addPayment(t, []byte(known))
 	if late != "" && err == nil {
 		err = json.Unmarshal([]byte(late), &t.Late)
 	}

@@ -77,7 +77,7 @@ func (s *Store) plannedWaits(ctx context.Context, states, having string, args ..
 		if err != nil {
 			return waits, err
 		}
-		if len(rows) == 0 || rows[0].Payment == nil {
+		if len(rows) == 0 || !rows[0].HasJournal() {
 			continue
 		}
 		w, err := s.WaitOf(ctx, rows[0].Payment, key)

@@ -16,6 +16,8 @@ type Inferred struct {
 	Incoming bool `json:"incoming,omitempty"`
 	// Providers are the names that providers have for the payment, by kind.
 	Providers map[string]string `json:"providers,omitempty"`
+	// PaidByOwnTask is true if a task that the hub does not know has paid the payee. Only the operations store records that.
+	PaidByOwnTask bool `json:"paidByOwnTask,omitempty"`
 	// Request is set for a request to pay or a refund that has no transfer.
 	Request RequestStage `json:"request,omitempty"`
 	// Prompt is set while the payer of a request to pay is to enter a one-time password at the payee's device.

@@ -92,7 +92,17 @@ func TestAPaymentIsListedWithItsStateAndSteps(t *testing.T) {
 	if got.Details.Payer.ID != "27710101999" || len(got.Details.Movements) != 3 || got.Details.Movements[0].Key != "t-1:hold" {
 		t.Errorf("details %+v", got.Details)
 	}
-	got.Details = ops.TransferDetails{}
+	if p := got.Payment; p.Status().State != "COMMITTED" || len(p.Legs) != 2 || p.History.CompletedAt() != 1008 {
+		t.Errorf("the translation is %+v", p)
+	}
+	// Nothing may take a translated payment for one whose operations the hub has sent.
+	named, err := store.PaymentsNamed(t.Context(), "t-1")
+	check(t, err)
+	related, err := store.AllPaymentsNamed(t.Context(), "t-1")
+	if err != nil || len(named)+len(related) > 0 || got.OperationOf(got.Details.Movements[0]) != nil {
+		t.Errorf("it is named %d times, and in %d lineages (%v), or has an admitted operation", len(named), len(related), err)
+	}
+	got.Details, got.Payment = ops.TransferDetails{}, nil
 	want := ops.Transfer{
 		TransactionID: "t-1", InstanceKey: 5, ClientRef: "c-1", Tenant: "greenbank", PayeeTenant: "bluebank",
 		Payer: "MSISDN:27710101999", Payee: "MSISDN:27713803912", Amount: "10.50", Currency: "USD", State: "COMMITTED",

@@ -150,12 +150,8 @@ func TestALateSuccessMovesAPaymentWithLegsInEveryView(t *testing.T) {
 		t.Errorf("the provider's reference finds %+v (%v)", list.Items, err)
 	}
 
-	p, instance, err := store.ReadPayment(t.Context(), "green", "t-1")
-	if err != nil || instance != paymentInstance || p.History.Final != contract.Committed || p.Terms.CallbackToken != "" {
-		t.Errorf("ReadPayment gives %+v of instance %d (%v)", p, instance, err)
-	}
-	if _, _, err := store.ReadPayment(t.Context(), "blue", "t-1"); !errors.Is(err, ops.ErrNotFound) {
-		t.Errorf("another tenant's read gives %v", err)
+	if p := row.Payment; !row.HasJournal() || p.History.Final != contract.Committed || p.Terms.CallbackToken != "" {
+		t.Errorf("the payment is %+v", p)
 	}
 }
 
@@ -201,12 +197,11 @@ func TestAReleasedFlowsRowShowsItsHooksFee(t *testing.T) {
 	s.start(10)
 	s.variables(10, `{"transactionId":"t-1","tenantId":"green","payeeTenantId":"blue","amount":{"amount":"42.99","currency":"USD"},
 		"hookFee":{"tenant":"green","account":"fees","fee":{"amount":"0.50","currency":"USD"}}}`)
-	store, row := stored(t, s.records)
+	_, row := stored(t, s.records)
 	if d := row.Details; d.Payer.Fee != "0.50" || d.Debit.Value != "43.49" {
 		t.Errorf("the details are %+v", d)
 	}
-	if p, _, err := store.ReadPayment(t.Context(), "green", "t-1"); err != nil ||
-		p.Inferred == nil || payment.DebitOf(p).Value != "43.49" {
-		t.Errorf("ReadPayment gives %+v (%v)", p, err)
+	if p := row.Payment; row.HasJournal() || p.CheckAdjustable() == nil || payment.DebitOf(p).Value != "43.49" {
+		t.Errorf("the payment is %+v", p)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/entry"
+	"github.com/payhub/payhub/internal/payment/public"
 )
 
 // EntryOf converts an exported JOURNAL APPENDED record. It returns false for every other record.
@@ -65,8 +66,13 @@ func (f *Follower) Request() *payment.Payment {
 // IsPayment reports whether the journal is that of a payment.
 func (f *Follower) IsPayment() bool { return f.legs != nil || f.observed.Payment != nil }
 
-// HasLegs reports whether the hub executes the payment's legs.
-func (f *Follower) HasLegs() bool { return f.legs != nil }
+// Observe compares a payment with what a tracker has seen of it. A flow without legs announces only its states, and no updates.
+func (f *Follower) Observe(changes *public.Tracker) public.Change {
+	if f.legs == nil {
+		return public.Unchanged
+	}
+	return changes.Observe(f.legs)
+}
 
 // Length is the sequence number of the last entry of a payment.
 func (f *Follower) Length() int32 {

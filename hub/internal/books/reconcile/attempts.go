@@ -12,11 +12,11 @@ import (
 
 // otherAttempts returns the names of a payout's attempts at the rails that it has left, by place. Such a rail may have paid all the same.
 func otherAttempts(source *model.Payment, final string) map[string][]string {
-	if source == nil || final == "" {
+	if final == "" {
 		return nil
 	}
 	names := map[string][]string{}
-	for _, o := range source.Operations {
+	for _, o := range source.Admitted() {
 		if o.Kind == model.Payout {
 			place := ops.PlaceRailPrefix + source.PlaceOf(o).Rail
 			names[place] = append(names[place], o.Reference, rail.ShortReference(o.Reference), o.ProviderReference)

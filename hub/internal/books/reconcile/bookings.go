@@ -137,7 +137,7 @@ func (r *rules) itemOf(l line, p *payment, kind ops.BreakKind) *ops.BreakItem {
 	onRail := dayclose.RailOf(from) != "" && l.booked == 0
 	offer(l.Hint == statement.Charge, contract.BookCharge)
 	offer(l.Hint == statement.Sweep || l.Hint == statement.Interest, contract.BookTransfer)
-	offer(onRail && p != nil && p.HasLegs && p.State == contract.Committed && p.opposes(l), contract.BookReturn)
+	offer(onRail && p != nil && p.Adjustable && p.State == contract.Committed && p.opposes(l), contract.BookReturn)
 	offer(onRail && (p == nil || r.bookings.mismatched(l, p)) && l.Amount.Minor > 0, contract.BookCredit)
 	offer(true, contract.BookCharge, contract.BookTransfer, contract.BookMatch)
 	offer(onRail && p == nil && l.Amount.Minor < 0 && l.Member == "" && !isSubmission(l.Key), contract.BookDebit)
@@ -149,7 +149,7 @@ func (r *rules) itemOf(l line, p *payment, kind ops.BreakKind) *ops.BreakItem {
 // isReversedBy reports whether a row without a direction gives some of the payment back. A negative one is always money out.
 func (p *payment) isReversedBy(l line) bool {
 	mayGoBack := p.Transit.Incoming || l.Amount.Minor > 0
-	return l.Kind == statement.Reversal && mayGoBack && p.HasLegs && p.State == contract.Committed
+	return l.Kind == statement.Reversal && mayGoBack && p.Adjustable && p.State == contract.Committed
 }
 
 // mismatched reports whether an operator has matched a row to a payment that cannot be its own.

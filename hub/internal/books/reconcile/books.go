@@ -141,56 +141,6 @@ func (r *run) loadHoldsOf(ctx context.Context, s *accountSystem) error {
 	return r.scratch.err
 }
 
-// feeCredit ends the reference under which the fee of a hook is credited.
-const feeCredit ams.Operation = "fee:credit"
-
-// queryPostings adds the postings that an account system reports under the standard references of a payment, on the wanted accounts.
-func (r *run) queryPostings(ctx context.Context, s *accountSystem, g *group, wanted func(ams.Account) bool) error {
-	released := false
-	for i := range g.payments {
-		released = released || !g.payments[i].HasLegs
-		if err := r.queryLegs(ctx, s, g, &g.payments[i], wanted); err != nil {
-			return err
-		}
-	}
-	if !released || s.id != "" { // A flow without legs reaches only the default system.
-		return nil
-	}
-	operations := []ams.Operation{ams.OperationBook, "late-book", ams.OperationCredit}
-	for i := range g.payments {
-		p := &g.payments[i]
-		unread := s.unlisted || s.byAccount && p.Credit.Account == ""
-		if unread && p.OwnKeys && p.Credit.Tenant == r.tenant { // these credits cannot be queried
-			operations, p.Credit.Required = operations[:2], false
-		}
-	}
-	for _, operation := range append(operations, feeCredit) {
-		if operation == feeCredit && !slices.ContainsFunc(g.postings, func(p posting) bool { return p.Side == sideDebit && p.Amount.Minor > g.payments[0].Amount.Minor }) {
-			continue
-		}
-		reference := ams.ReferenceOf(g.key, operation)
-		queried := s.Status(ctx, reference)
-		status, ok := queried.Value()
-		if !ok {
-			return fmt.Errorf("query %s at the account system: %w", reference, queried.Err())
-		}
-		if receipt := status.Receipt; (status.State == ams.StateBooked || status.State == ams.StateReversed) && receipt.Account != "" && wanted(receipt.Account) {
-			p := posting{ID: string(reference), Reference: string(reference), Account: string(receipt.Account), Side: sideDebit, Amount: amount(receipt.Amount)}
-			if operation == ams.OperationCredit {
-				p.Side = sideCredit
-			}
-			if operation == feeCredit {
-				p.Side = sideFee
-			}
-			g.postings = append(g.postings, p)
-			if p.Reversal = status.State == ams.StateReversed; p.Reversal {
-				g.postings = append(g.postings, p)
-			}
-		}
-	}
-	return nil
-}
-
 func isLoan(account ams.Account) bool {
 	_, is := account.Loan()
 	return is

@@ -131,11 +131,7 @@ func (r *rules) judge(g *group) (v verdict) {
 }
 
 func (r *rules) judgeBooks(g *group, v *verdict) {
-	if released := r.judgeLegs(g, v); released != nil {
-		r.judgeSide(released, sideDebit, v)
-		r.judgeSide(released, sideCredit, v)
-		r.judgeFees(released, v)
-	}
+	r.judgePostings(g, v)
 	ofTheDay := len(g.holds) > 0 ||
 		slices.ContainsFunc(g.payments, func(p payment) bool { return p.Today || r.day.has(time.UnixMilli(p.Completed)) }) ||
 		slices.ContainsFunc(g.postings, func(p posting) bool { return p.Today }) ||

@@ -246,7 +246,7 @@ func (r *rules) statementFinding(g *group, p *payment, s *rowSet, kind ops.Break
 		f.carried = p.Completed+cutoffMargin.Milliseconds() < r.current.From
 	}
 	paidOnce := len(s.paid) == 1 && p.matches(s.paid[0]) && !p.opposes(s.paid[0])
-	f.Compensable = !p.HasLegs && p.State == contract.Aborted && paidOnce
+	f.Compensable = p.isCompensable() && paidOnce
 	return f
 }
 
@@ -255,7 +255,7 @@ func (r *rules) statementFinding(g *group, p *payment, s *rowSet, kind ops.Break
 func (r *rules) openDifference(l line, p *payment) string {
 	open, bookings := l.size().Minor, r.bookings.counts[l.ID]
 	switch {
-	case p != nil && p.HasLegs:
+	case p != nil && p.Adjustable:
 		open -= p.Transferred.Minor
 	case p == nil && l.isMatched: // Its payment has left that rail, so the match has explained nothing.
 		bookings++
@@ -345,10 +345,8 @@ func (p *payment) moved() amount {
 
 // matches reports whether a row has the payment's amount. That may be gross or net of its fee, unless the statement shows which.
 func (p *payment) matches(l line) bool {
-	want, got := p.Amount, l.size()
-	if p.Transferred.Currency == got.Currency || p.HasLegs && p.External {
-		want = p.Transferred
-	}
+	got := l.size()
+	want := p.rowAmount(got.Currency)
 	if p.Target.Minor != 0 && p.Target.Currency == got.Currency {
 		want = p.Target
 	}

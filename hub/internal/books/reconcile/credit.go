@@ -131,7 +131,7 @@ func (s *Service) hasRow(ctx context.Context, key, id string) (bool, error) {
 
 // isMadeBy reports whether a booking has started a payment. A debit names its payment's id, and any other its receipt.
 func isMadeBy(t *ops.PaymentRecord, b contract.Booking) bool {
-	return t.Payment != nil && (t.Payment.Terms.Received == b.Reference || b.Kind == contract.BookDebit && t.TransactionID == b.Reference)
+	return t.Payment.Terms.Received == b.Reference || b.Kind == contract.BookDebit && t.TransactionID == b.Reference
 }
 
 // findPayment looks for a payment that has credited the row's money, or may still do so.
@@ -149,7 +149,7 @@ func (c Credit) findPayment(ctx context.Context, booked bookings) (problem strin
 	visit := func(t *ops.PaymentRecord) (err error) {
 		p := r.paymentOf(t)
 		sameMoney := p.Transit.Place == b.Place && p.moved() == parseAmount(b.Amount.Value, b.Amount.Currency)
-		notified := t.Payment != nil && t.Payment.Terms.Received != ""
+		notified := t.Payment.Terms.Received != ""
 		switch {
 		case problem != "", !sameMoney, !p.concerns(tenant):
 		case c.mayLackItsRow(t, day) && p.State != contract.Aborted && t.Payment.Terms.Received != b.Reference:
@@ -188,7 +188,7 @@ func (c Credit) findPayment(ctx context.Context, booked bookings) (problem strin
 // mayLackItsRow reports whether money of a day was notified too late for a reconciliation to have missed its row. That is on a later
 // day, or at any time if it is for the same account, or on a rail whose rows may have no reference in common with its reports.
 func (c Credit) mayLackItsRow(t *ops.PaymentRecord, day period) bool {
-	if t.Payment == nil {
+	if t.Payment.CheckAdjustable() != nil { // It has no evidence of a report.
 		return false
 	}
 	if t.StartedAt < day.to.UnixMilli() && !t.Payment.Terms.Evidence.HoldIfLikeRow {
@@ -205,7 +205,7 @@ func (c Credit) mayLackItsRow(t *ops.PaymentRecord, day period) bool {
 // checkRejected covers a collection for the same account that only an operator has called failed. A late success would credit it.
 func (c Credit) checkRejected(t *ops.PaymentRecord) (problem string) {
 	decided := func(o *model.Operation) bool { return o.Kind == model.Collect && o.ByOperator }
-	if t.Payment == nil || !slices.ContainsFunc(t.Payment.Operations, decided) {
+	if !slices.ContainsFunc(t.Payment.Admitted(), decided) {
 		return ""
 	}
 	if !c.isForAccount(t) {
@@ -237,7 +237,7 @@ func (c Credit) checkCommitted(ctx context.Context, t *ops.PaymentRecord, p paym
 // isSettled reports whether operators have made a payment agree with the statements. They have taken all of its money back because it
 // never came, or have settled the difference to a row of its own.
 func (c Credit) isSettled(ctx context.Context, t *ops.PaymentRecord, p payment) (bool, error) {
-	if !p.HasLegs {
+	if !p.Adjustable {
 		return false, nil
 	}
 	l, err := c.service.store.LineageOf(ctx, t.Payment)
@@ -262,7 +262,7 @@ func (c Credit) isReturnWithoutRow(ctx context.Context, p payment) (needsNone bo
 		return false, nil
 	}
 	err = ops.NewPaymentRecords(c.service.store).Named(ctx, []string{p.Transit.Returns}, func(t *ops.PaymentRecord) error {
-		if t.TransactionID == p.Transit.Returns && t.Payment != nil {
+		if t.TransactionID == p.Transit.Returns {
 			denied := t.Payment.Operation(t.Payment.Remainder.Contradicted)
 			isDenied := denied != nil && denied.ByOperator && !model.IsMember(denied)
 			isUndone := func(r model.Return) bool { return r.IsUndone() && slices.Contains(r.Undone, p.ID) }
@@ -298,7 +298,7 @@ func (s *Service) lacksRow(ctx context.Context, t *ops.PaymentRecord, p payment,
 
 // hasConfirmedReceipt reports whether the rail itself has given a payment a receipt. A row with that is its own, whatever its amount.
 func hasConfirmedReceipt(t *ops.PaymentRecord, receipt string) bool {
-	if t.Payment == nil || receipt == "" {
+	if receipt == "" {
 		return false
 	}
 	o := model.Returnable(t.Payment)

@@ -25,7 +25,7 @@ func (h oneBreak) Find(_ context.Context, ids []string) ([]ops.BreakCase, error)
 func TestABreakKeepsItsStoredIDUntilItsDifferenceChanges(t *testing.T) {
 	r := &run{rules: rules{tenant: "green", current: &ops.StoredStatement{StoredAt: 1}}}
 	find := func(inHub int64) finding {
-		p := &payment{ID: "deposit", HasLegs: true, Transferred: amount(usd(inHub)), Transit: transit{NeverCame: 10_00}}
+		p := &payment{ID: "deposit", Adjustable: true, Transferred: amount(usd(inHub)), Transit: transit{NeverCame: 10_00}}
 		row := line{ID: "row", Row: statement.Row{Amount: usd(10_00)}}
 		return r.statementFinding(&group{}, p, &rowSet{paid: []line{row}}, ops.BreakDifferentAmount, "")
 	}

@@ -29,7 +29,7 @@ func (r *intake) notifiedSince(ctx context.Context, l line) (key string, err err
 		return "", nil
 	}
 	err = r.lookUp(ctx, l.Names(), func(t *ops.PaymentRecord, p payment) {
-		hasReceipt := t.Payment != nil && t.Payment.Terms.Received != "" && slices.Contains(l.Names(), t.Payment.Terms.Received)
+		hasReceipt := t.Payment.Terms.Received != "" && slices.Contains(l.Names(), t.Payment.Terms.Received)
 		if hasReceipt && p.concerns(r.tenant) && p.State == contract.Committed && p.isMovedBy(l) {
 			r.addPayment(t, p, false)
 			key = p.Key

@@ -31,7 +31,7 @@ type accountLeg struct {
 
 // addLegs derives what the books and a rail's statement should have from the legs.
 func (p *payment) addLegs(source *model.Payment) {
-	p.HasLegs, p.Target = true, amount(model.Target(source.Terms))
+	p.Target = amount(model.Target(source.Terms))
 	for _, line := range source.Statement() {
 		charge := line.Role == model.RoleCharge
 		if line.OnRail() && !charge {
@@ -108,36 +108,25 @@ func take(postings *[]posting, matches func(posting) bool) (posting, bool) {
 
 func (l accountLeg) matches(p posting) bool { return p.Account == l.Account && p.signed() == l.Amount }
 
-// judgeLegs expects one posting for each leg that is done, and no other. It returns what is left of the group for the rules of
-// released flows, or nil if it has no payment of such a flow.
-func (r *rules) judgeLegs(g *group, v *verdict) *group {
-	hasLegs := func(p payment) bool { return p.HasLegs }
-	if !slices.ContainsFunc(g.payments, hasLegs) {
-		return g
-	}
-	left := unreversed(g.postings)
-	var own *payment
-	for i := range g.payments {
-		if p := &g.payments[i]; p.HasLegs && p.concerns(r.tenant) {
+// judgeLegs expects one posting for each leg of some payments that is done. It returns the postings that are left, and the payment
+// that concerns the tenant, if one does.
+func (r *rules) judgeLegs(g *group, payments []payment, v *verdict) (left []posting, own *payment) {
+	left = unreversed(g.postings)
+	for i := range payments {
+		if p := &payments[i]; p.concerns(r.tenant) {
 			own = p
 			r.matchLegs(g, p, &left, v)
 		}
 	}
 	// Tenants may share an account system. The other tenant's run judges the postings on its accounts.
-	for _, p := range g.payments {
+	for _, p := range payments {
 		for _, l := range p.Legs {
 			if l.Tenant != r.tenant && (own == nil || !own.hasAccount(r.tenant, l.Account)) {
 				left = slices.DeleteFunc(left, func(o posting) bool { return o.Account == l.Account })
 			}
 		}
 	}
-	if released := slices.DeleteFunc(slices.Clone(g.payments), hasLegs); len(released) > 0 {
-		return &group{key: g.key, payments: released, postings: left, breaks: g.breaks}
-	}
-	for _, surplus := range left {
-		r.reportSurplus(g, own, surplus, v)
-	}
-	return nil
+	return left, own
 }
 
 func (p *payment) hasAccount(tenant, account string) bool {

@@ -13,8 +13,8 @@ import (
 
 // Mismatch words how the row of a break differs from a payment's leg at its rail, or returns "".
 func Mismatch(b ops.Break, t ops.Transfer) string {
-	if b.Kind != ops.BreakMissingInHub || b.Item == nil || t.Payment == nil { // The item of another kind may be only a difference.
-		return ""
+	if b.Kind != ops.BreakMissingInHub || b.Item == nil || t.Payment.CheckAdjustable() != nil {
+		return "" // The item of another kind may be only a difference, and the legs of another payment prove nothing.
 	}
 	i := slices.IndexFunc(t.Payment.Legs, func(l model.Leg) bool { return ops.PlaceRailPrefix+l.Rail == b.Item.Place })
 	if i < 0 {

@@ -10,16 +10,6 @@ import (
 	"github.com/payhub/payhub/internal/ops"
 )
 
-// checkRail rejects a declared rail that is neither one of the tenant's nor one of released flows.
-func checkRail(rail string, configured []string) error {
-	valid := slices.Concat(configured, []string{releasedMPESA, releasedRail(configured)})
-	if rail == "" || slices.Contains(valid, rail) {
-		return nil
-	}
-	slices.Sort(valid)
-	return fmt.Errorf("the tenant has no rail %.64q: use one of %s", rail, strings.Join(slices.Compact(valid), ", "))
-}
-
 // checkRail rejects a statement that has payments of another rail than the declared one, whose position would get its balances.
 // A rail that has been removed has no statements of its own, and may be the declared one under its former id.
 func (s *survey) checkRail(declared string, configured []string) error {

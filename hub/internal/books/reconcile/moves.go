@@ -65,48 +65,10 @@ func signedLegs(source *model.Payment) (legs []signedLeg) {
 	return legs
 }
 
-// The rails of released flows, which do not record theirs. Only their M-PESA collections have a provider's reference.
-const (
-	releasedScheme = "scheme"
-	releasedMPESA  = "mpesa"
-	mojaloopRail   = "mojaloop"
-)
-
-// releasedRail is the rail of a tenant's released flows, apart from M-PESA's. On Mojaloop they share one position with the payments that
-// have legs.
-func releasedRail(configured []string) string {
-	if slices.Contains(configured, mojaloopRail) {
-		return mojaloopRail
-	}
-	return releasedScheme
-}
-
-// releasedLegs describes the payment of a released flow by legs.
-func (p *payment) releasedLegs(t *ops.PaymentRecord, rail string) []signedLeg {
-	outside := model.Place{Tenant: p.Owner, Rail: rail}
-	if len(t.Providers) > 0 {
-		outside.Rail = releasedMPESA
-	}
-	payer := signedLeg{Place: outside, role: model.RolePayer, amount: amount(p.Amount.money().Neg())}
-	payee := signedLeg{Place: outside, role: model.RolePayee, amount: p.Amount}
-	if p.Debit.Tenant != "" {
-		payer.Place = model.Place{Tenant: p.Debit.Tenant}
-	}
-	if p.Credit.Required {
-		payee.Place = model.Place{Tenant: cmp.Or(p.Credit.Tenant, p.Owner)}
-	}
-	fee := parseAmount(t.HookFee.Fee.Value, t.HookFee.Fee.Currency)
-	if fee.Minor == 0 || fee.Currency != p.Amount.Currency {
-		return []signedLeg{payer, payee}
-	}
-	payer.amount.Minor -= fee.Minor
-	return []signedLeg{payer, payee, {Place: model.Place{Tenant: cmp.Or(t.HookFee.Tenant, p.Owner)}, role: model.RoleFee, amount: fee}}
-}
-
-// addMoves derives the tenant's moves and the transit from the legs. Apart from a rail's charge, the moves in the books add up to those
-// at rails and other tenants. The owner of a payment settles with each other tenant.
-func (p *payment) addMoves(tenant string, legs []signedLeg, refund bool) {
-	owed, rails := map[string]map[money.Currency]int64{}, 0
+// addMoves derives the tenant's moves from the legs, and counts its legs on rails. The transit is that of the last of those. Apart from a
+// rail's charge, the moves in the books add up to those at rails and other tenants. The owner of a payment settles with each other tenant.
+func (p *payment) addMoves(tenant string, legs []signedLeg, refund bool) (rails int) {
+	owed := map[string]map[money.Currency]int64{}
 	owe := func(other string, a amount) {
 		if owed[other] == nil {
 			owed[other] = map[money.Currency]int64{}
@@ -146,12 +108,15 @@ func (p *payment) addMoves(tenant string, legs []signedLeg, refund bool) {
 			}
 		}
 	}
+	return rails
+}
+
+// setTransitBySides gives a payment a transit only if exactly one of its payer and its payee is in the tenant's books.
+func (p *payment) setTransitBySides(tenant string, legs []signedLeg) {
 	outgoing, incoming := p.Debit.Tenant == tenant && p.Debit.Required, p.Credit.Tenant == tenant && p.Credit.Required
-	switch {
-	case rails == 1 && p.HasLegs:
-	case incoming == outgoing, slices.ContainsFunc(legs, signedLeg.InJournal):
+	if incoming == outgoing || slices.ContainsFunc(legs, signedLeg.InJournal) {
 		p.Transit = transit{}
-	default:
+	} else {
 		p.Transit = transit{Place: cmp.Or(p.Transit.Place, ops.PlaceTenants), Incoming: incoming}
 	}
 }

@@ -12,7 +12,6 @@ import (
 	"github.com/payhub/payhub/internal/ops"
 	model "github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/lineage"
-	"github.com/payhub/payhub/internal/phee/observer"
 )
 
 // Payments is what a run reads of the operations store.
@@ -39,11 +38,9 @@ type payment struct {
 	// Target is what a rail has converted the payment's leg into. Its statement may have either amount.
 	Target amount `json:",omitzero"`
 	// Transferred is the scheme's amount after a currency exchange, or with a fee or commission.
-	Transferred   amount `json:",omitzero"`
-	Debit, Credit leg
-	External      bool // a scheme or provider carried it
-	// OwnKeys reports that a committed payment was not credited under the standard reference alone.
-	OwnKeys          bool `json:",omitempty"`
+	Transferred      amount `json:",omitzero"`
+	Debit, Credit    leg
+	External         bool // a scheme or provider carried it
 	Started, Changed int64
 	// Completed is when it last became final or left a final state; 0 if it has done neither.
 	Completed int64
@@ -51,9 +48,11 @@ type payment struct {
 	// Transit and Moves are those of the tenant that is reconciled.
 	Transit transit `json:",omitzero"`
 	movement
-	// HasLegs reports that the hub executes its legs. Legs are then those at account systems.
-	HasLegs bool         `json:",omitempty"`
-	Legs    []accountLeg `json:",omitempty"`
+	// Legs are those that the hub executes at account systems.
+	Legs []accountLeg `json:",omitempty"`
+	// Adjustable reports that a return or a correction can draw on it, and so settle a difference to a row.
+	Adjustable bool `json:",omitempty"`
+	flowResults
 }
 
 // movement is what a payment adds to the figures of a day.
@@ -80,17 +79,12 @@ type leg struct {
 	Required bool `json:",omitempty"`
 }
 
-// remote reports whether a result came from elsewhere than an account system of this hub.
-func remote(r contract.Result) bool {
-	return r.Source == contract.SourceScheme || r.Source == contract.ChannelPeer || r.Source == observer.SourceConnector || r.Source == "mock"
-}
-
 // paymentOf derives the postings and statement rows that a payment should have.
 func (r *rules) paymentOf(t *ops.PaymentRecord) payment {
 	p := payment{
 		Key: t.TransactionID, ID: t.TransactionID, Instance: t.InstanceKey, Owner: cmp.Or(t.Tenant, t.PayeeTenant), State: contract.State(t.State),
 		Amount: parseAmount(t.Amount, t.Currency), Started: t.StartedAt, Changed: max(t.ChangedAt, t.EndedAt),
-		Today: r.day.has(time.UnixMilli(t.StartedAt)),
+		Today: r.day.has(time.UnixMilli(t.StartedAt)), Adjustable: t.Payment.CheckAdjustable() == nil,
 	}
 	switch {
 	case p.State.Final():
@@ -98,47 +92,25 @@ func (r *rules) paymentOf(t *ops.PaymentRecord) payment {
 	case t.Late != nil:
 		p.Completed = t.Late.ChangedAt
 	}
-	if t.Payment != nil {
-		p.addLegs(t.Payment)
-		p.Grant = t.Details.Grant
-		p.addMoves(r.tenant, signedLegs(t.Payment), t.Details.Original != "")
-		p.Transit.Left = r.otherRails(t.Payment, p.Transit.Place)
-		p.Transit.addPayout(t.Payment)
-		r.addWindow(&p, t)
-		if terms := t.Payment.Terms; terms.Evidence.Row && terms.PaidAt > 0 {
-			p.Transit.RowDay = time.UnixMilli(terms.PaidAt).UTC().Format(time.DateOnly)
-		}
-		r.adjustments.apply(&p)
-	} else {
-		p.addResults(t)
-		p.addMoves(r.tenant, p.releasedLegs(t, releasedRail(r.rails)), t.Details.Original != "")
-	}
+	r.describe(&p, t)
 	return p
 }
 
-// addResults derives the sides of a released flow's payment from the results that it records.
-func (p *payment) addResults(t *ops.PaymentRecord) {
-	results := map[contract.Operation]contract.Result{}
-	for _, m := range t.Details.Movements {
-		p.Key, _ = splitReference(m.Key)
-		results[m.Operation] = m.Result
+// describeLegs derives the postings and rows of a payment from its legs.
+func (r *rules) describeLegs(p *payment, t *ops.PaymentRecord) {
+	p.addLegs(t.Payment)
+	p.Grant = t.Details.Grant
+	legs := signedLegs(t.Payment)
+	if rails := p.addMoves(r.tenant, legs, t.Details.Original != ""); rails != 1 {
+		p.setTransitBySides(r.tenant, legs)
 	}
-	hold, book, credit := results[contract.OpHold], results[contract.OpBook], results[contract.OpCredit]
-	payer, payee := t.Details.Payer.Account, t.Details.Payee.Account
-	payerHere := t.Tenant != "" && !remote(hold) && !remote(book)
-	if payerHere {
-		p.Debit = leg{t.Tenant, payer, payer != "" || hold.Outcome == contract.Done || book.Outcome == contract.Done}
+	p.Transit.Left = r.otherRails(t.Payment, p.Transit.Place)
+	p.Transit.addPayout(t.Payment)
+	r.addWindow(p, t)
+	if terms := t.Payment.Terms; terms.Evidence.Row && terms.PaidAt > 0 {
+		p.Transit.RowDay = time.UnixMilli(terms.PaidAt).UTC().Format(time.DateOnly)
 	}
-	switch {
-	case !payerHere:
-		p.Credit = leg{cmp.Or(t.PayeeTenant, t.Tenant), payee, !remote(credit) || t.Tenant == ""}
-	case t.PaidByOwnTask:
-		p.Credit = leg{t.PayeeTenant, payee, false}
-	case !remote(credit):
-		p.Credit = leg{t.PayeeTenant, payee, payee != "" || credit.Outcome == contract.Done && credit.Source == ""}
-	}
-	p.OwnKeys = p.State == contract.Committed && credit.Reference != contract.Key(p.Key, contract.OpCredit)
-	p.External = !payerHere || !p.Credit.Required
+	r.adjustments.apply(p)
 }
 
 // concerns reports whether the payer, the payee or another leg is at the tenant.
@@ -156,7 +128,7 @@ func namesOf(t *ops.PaymentRecord, key string) []string {
 // ownReferences leaves out a receipt that another payment had credited first, so that the row goes to that one.
 func ownReferences(t *ops.PaymentRecord) []string {
 	names := append(t.References(), noticedReceipts(t.Payment)...)
-	if t.Payment == nil || t.Payment.Terms.Received != "" || model.HolderOf(t.Payment) == "" {
+	if t.Payment.Terms.Received != "" || model.HolderOf(t.Payment) == "" {
 		return names
 	}
 	return slices.DeleteFunc(names, func(name string) bool {
@@ -164,11 +136,8 @@ func ownReferences(t *ops.PaymentRecord) []string {
 	})
 }
 
-// noticedReceipts returns those that only a callback has, because the query that ended the operation gave none. p may be nil.
+// noticedReceipts returns those that only a callback has, because the query that ended the operation gave none.
 func noticedReceipts(p *model.Payment) (receipts []string) {
-	if p == nil {
-		return nil
-	}
 	for _, o := range p.Operations {
 		lacksReceipt := o.RequestID != "" && o.ProviderReference == o.RequestID
 		if lacksReceipt && o.Notice != nil && o.Notice.Finding == model.FoundDone && o.Notice.ProviderReference != "" {

@@ -27,7 +27,7 @@ func TestAReversalThatMakesARefundIsTheRefundsRow(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			w := traded()
 			back := w.pay("back", contract.Committed, c.started, c.started)
-			back.Providers = map[string]string{"mpesaReceiptNumber": "QX2"}
+			back.Payment.Inferred.Providers = map[string]string{"mpesaReceiptNumber": "QX2"}
 			back.Details.Original, back.Details.Payee.Account = "in", ""
 			w.post("back:book", "a", -1000, c.started)
 			matched := w.run(t, c.statement).result.Statement.Matched

@@ -7,6 +7,7 @@ import (
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/ops"
+	model "github.com/payhub/payhub/internal/payment"
 )
 
 // traded has two committed payments of 10.00 USD with other institutions: green pays out, and collects in under the receipt QX1.
@@ -15,7 +16,7 @@ func traded() *world {
 	w.pay("out", contract.Committed, "1h", "1h").ClientRef = "invoice-7"
 	w.post("out:book", "a", -1000, "1h")
 	in := w.pay("in", contract.Committed, "1h", "1h")
-	in.PayeeTenant, in.Providers = "green", map[string]string{"mpesaReceiptNumber": "QX1"}
+	in.PayeeTenant, in.Payment.Inferred.Providers = "green", map[string]string{"mpesaReceiptNumber": "QX1"}
 	in.Details = ops.TransferDetails{Payee: ops.TransferParty{Account: "a"}, Movements: []ops.Movement{
 		{Operation: contract.OpBook, Key: "in:book", Result: contract.Result{Outcome: contract.Done, Source: contract.SourceScheme}},
 	}}
@@ -85,7 +86,8 @@ func TestSignedLegsAreMatchedAndEveryRowIsAccountedFor(t *testing.T) {
 
 func TestAHooksFeeAccountIsReadWhereOnlyStatementsExist(t *testing.T) {
 	w := world{unlisted: true, statements: true}
-	w.pay("p", contract.Committed, "1h", "1h").HookFee = contract.HookFee{Tenant: "green", Account: "fees"}
+	fee := model.Leg{Role: model.RoleFee, Place: model.Place{Tenant: "green"}, Account: "fees"}
+	w.pay("p", contract.Committed, "1h", "1h").Payment.Legs = []model.Leg{fee}
 	w.post("p:book", "a", -1075, "1h")
 	w.post("p:fee:credit", "fees", 75, "1h")
 	expect(t, w.reconcile(t, ""), "1 warning, debits 10.75/10.75")

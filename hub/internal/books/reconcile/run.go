@@ -205,7 +205,7 @@ func (r *run) addPayment(t *ops.PaymentRecord, p payment, wanted bool) {
 			r.submissions[o.Member.Former] = true
 		}
 	}
-	legs := []leg{p.Debit, p.Credit, {Tenant: t.HookFee.Tenant, Account: t.HookFee.Account}}
+	legs := []leg{p.Debit, p.Credit, p.Fee}
 	for _, l := range p.Legs {
 		legs = append(legs, leg{Tenant: l.Tenant, Account: l.Account})
 	}
@@ -332,8 +332,8 @@ func (r *run) refresh(ctx context.Context, g *group) error {
 		return err
 	}
 	for _, p := range found {
-		if len(g.lines) > 0 && p.External && !p.HasLegs {
-			if p.Transferred, err = transferredAmount(ctx, r.payments, p.Instance); err != nil {
+		if len(g.lines) > 0 {
+			if err := p.loadTransferred(ctx, r.payments); err != nil {
 				return err
 			}
 		}

@@ -53,6 +53,7 @@ func (w *world) pay(id string, state contract.State, started, changed string) *o
 		TransactionID: id, InstanceKey: int64(len(w.payments) + 1), Tenant: "green", PayeeTenant: "blue", Amount: "10.00", Currency: "USD", State: string(state),
 		StartedAt: at(started).UnixMilli(), ChangedAt: at(changed).UnixMilli(),
 		Details: ops.TransferDetails{Payer: ops.TransferParty{Account: "a"}, Payee: ops.TransferParty{Account: "b"}},
+		Payment: &model.Payment{Inferred: &model.Inferred{}},
 	}})
 	return &w.payments[len(w.payments)-1]
 }
@@ -105,7 +106,7 @@ func (w *world) Lineage(_ context.Context, p *model.Payment) (*lineage.Lineage, 
 
 func (w *world) AllNamed(ctx context.Context, name string) (all []*model.Payment, _ error) {
 	err := w.Named(ctx, []string{name}, func(t *ops.PaymentRecord) error {
-		if t.Payment != nil {
+		if t.Payment.Inferred == nil {
 			all = append(all, t.Payment)
 		}
 		return nil

@@ -41,9 +41,6 @@ func submissionNamedBy(row statement.Row) string {
 
 // memberships returns the attempts of a payment that a submission has sealed.
 func memberships(t *ops.PaymentRecord) []*model.Operation {
-	if t.Payment == nil {
-		return nil
-	}
 	return slices.DeleteFunc(slices.Clone(t.Payment.Operations), func(o *model.Operation) bool { return !model.IsMember(o) })
 }
 

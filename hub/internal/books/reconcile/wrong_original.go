@@ -45,11 +45,11 @@ func (r *run) namedOriginal(ctx context.Context, key string, l line) (id string,
 		})
 		if p.Key == key {
 			booking = namedPayment{p, t.Payment, names}
-		} else if t.Payment != nil && len(names) > 0 {
+		} else if p.Adjustable && len(names) > 0 {
 			candidates = append(candidates, namedPayment{p, t.Payment, names})
 		}
 	})
-	if err != nil || booking.source == nil {
+	if err != nil || !booking.Adjustable {
 		return "", err
 	}
 	var holderNames []string

@@ -129,7 +129,7 @@ func (f *resultFile) payments(ctx context.Context, ids []string) (_ map[string]*
 	for i, id := range ids {
 		lookups.Go(func() (err error) {
 			switch row, isStored := stored[id]; {
-			case row.Payment != nil && row.Payment.Status().State.Final():
+			case row.HasJournal() && row.Payment.Status().State.Final():
 				read[i].Payment = row.Payment
 			case isStored:
 				read[i], err = finder{f.API}.current(ctx, row)

@@ -182,7 +182,7 @@ func (f finder) rowsOf(ctx context.Context, viewer public.Viewer, id string) ([]
 func (f finder) current(ctx context.Context, row ops.Transfer) (found, error) {
 	key := sdk.OnceKey{Tenant: cmp.Or(row.Tenant, row.PayeeTenant), API: journal.APITransfer, Key: row.TransactionID}
 	switch {
-	case row.Payment != nil:
+	case row.HasJournal():
 		key = entry.KeyOf(row.Payment.Terms)
 	case row.Request && row.Details.Original != "":
 		key.API = journal.APIRefund
@@ -196,10 +196,8 @@ func (f finder) current(ctx context.Context, row ops.Transfer) (found, error) {
 	case !errors.Is(err, sdk.ErrNotFound):
 	case row.Request && row.State == string(contract.RequestRejected):
 		return found{Payment: rejectedRequest(row)}, nil
-	case row.Payment != nil && row.EndedAt > 0:
+	case !row.Request && (row.EndedAt > 0 || !row.HasJournal()): // Without its journal, the key was only a guess.
 		return found{Payment: row.Payment}, nil
-	case row.Payment == nil && !row.Request:
-		p.Payment, _, err = f.Store.ReadPayment(ctx, key.Tenant, key.Key)
 	}
 	return p, err
 }

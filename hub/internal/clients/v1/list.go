@@ -125,7 +125,7 @@ func boundOf(r *rest.Request, name string) (int64, error) {
 
 // listed returns the payment of a row, and nil for a request whose transfer has a row of its own.
 func (h payments) listed(ctx context.Context, row ops.Transfer) (*payment.Payment, error) {
-	if row.Payment != nil {
+	if row.HasJournal() {
 		return row.Payment, nil
 	}
 	p, err := h.find.current(ctx, row)

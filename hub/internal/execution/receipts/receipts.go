@@ -73,16 +73,13 @@ func (r Receipt) ownPayment(ctx context.Context) (*payment.Payment, error) {
 	if errors.Is(err, ErrNoIssuer) || errors.Is(err, sdk.ErrNotFound) {
 		return nil, nil
 	}
-	p := journal.WithLegs(view)
-	switch {
-	case p == nil:
+	if err != nil {
 		return nil, err
-	case p.Terms.Amount != payment.Wire(r.Amount):
-		return nil, nil
-	case p.Status().State == contract.Aborted:
-		return nil, nil
 	}
-	return p, nil
+	if p := journal.Read(view); p.Terms.Amount == payment.Wire(r.Amount) && p.Status().State != contract.Aborted {
+		return p, nil
+	}
+	return nil, nil
 }
 
 // idOf returns "" for no payment.

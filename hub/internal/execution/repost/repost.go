@@ -258,21 +258,35 @@ func (f *finder) findPayments(ctx context.Context) error {
 		}
 		last = page[len(page)-1]
 		for _, t := range page {
-			if t.Payment == nil || t.Payment.Inferred != nil {
-				err = f.findWithoutLegs(ctx, t)
-			} else {
-				err = f.findPayment(ctx, t.Payment, seen)
+			if err := f.requireReported(ctx, t); err != nil {
+				return err
 			}
-			if err != nil {
+			if t.Request {
+				continue
+			}
+			if err := f.findPayment(ctx, t.Payment, seen); err != nil {
 				return err
 			}
 		}
 	}
 }
 
+// requireReported lists the movements that the books lack, and that only a flow has reported. No record has their requests.
+func (f *finder) requireReported(ctx context.Context, t ops.Transfer) error {
+	for _, m := range t.Details.Movements {
+		if m.Key == "" || t.OperationOf(m) != nil || !slices.Contains(f.Tenants, m.Tenant) {
+			continue
+		}
+		if err := f.require(ctx, ams.Reference(m.Key)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // findPayment plans the outcomes that the ledger itself has given. The payment queries an unknown one once the stop is lifted.
 func (f *finder) findPayment(ctx context.Context, p *payment.Payment, seen map[ams.Reference]bool) error {
-	for _, o := range p.Operations {
+	for _, o := range p.Admitted() {
 		at, reference := p.PlaceOf(o), ams.Reference(o.Reference)
 		if at != (payment.Place{Tenant: at.Tenant}) || !slices.Contains(f.Tenants, at.Tenant) {
 			continue

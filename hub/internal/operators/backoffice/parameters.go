@@ -50,10 +50,7 @@ func (r *request) query(known ...string) (q parameters, err error) {
 }
 
 func checkQuery(r *request, values url.Values, known ...string) (q parameters, err error) {
-	q.Values = values
-	if r.dialect != nil {
-		q.zone = r.dialect.Zone
-	}
+	q.Values, q.zone = values, r.zone
 	if isCSVExport(r.Request) {
 		if _, err := q.flag(bomParameter); err != nil {
 			return q, err

@@ -122,7 +122,7 @@ func (r *request) pheeTransferOf(t *ops.Transfer, tenant string) pheeTransfer {
 	}
 	if t.Reason != "" {
 		out.ErrorInformation = &pheeError{d.Code, t.Reason}
-		if r.dialect != nil && d.Code != "" {
+		if r.inDialect && d.Code != "" {
 			out.ErrorInformation.Code = channelCode(t)
 		}
 	}

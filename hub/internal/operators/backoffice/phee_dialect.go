@@ -28,9 +28,11 @@ func (a *pheeAPI) dialectOf(r *request) *dialect.Settings {
 // inDialect makes an endpoint use those forms for such a caller.
 func (a *pheeAPI) inDialect(endpoint func(*request) (any, error)) func(*request) (any, error) {
 	return func(r *request) (any, error) {
-		r.dialect = a.dialectOf(r)
+		if settings := a.dialectOf(r); settings != nil {
+			r.inDialect, r.zone = true, settings.Zone
+		}
 		response, err := endpoint(r)
-		if _, isFile := response.(document); isFile || err != nil || r.dialect == nil {
+		if _, isFile := response.(document); isFile || err != nil || !r.inDialect {
 			return response, err
 		}
 		if r.TLS != nil {
@@ -51,7 +53,7 @@ func (a *pheeAPI) list(r *request, f ops.TransferFilter, page ops.Page, deadline
 		if err == nil {
 			err = a.imports.fill(r.Context(), &found, f, page)
 		}
-		if err != nil || len(found.Items) > 0 || r.dialect == nil || f.TransactionID+f.Reference == "" {
+		if err != nil || len(found.Items) > 0 || !r.inDialect || f.TransactionID+f.Reference == "" {
 			return found, err
 		}
 		select {
@@ -72,11 +74,11 @@ func (a *pheeAPI) listPage(r *request, q pheeQuery) (ops.List[ops.Transfer], err
 // channelCode returns the code that /channel gives an ABORTED payment.
 func channelCode(t *ops.Transfer) string {
 	status := contract.Status{Code: contract.Code(t.Details.Code)}
-	if t.Payment != nil {
+	if t.HasJournal() {
 		status.Step = t.Payment.Status().Step
 	}
 	for _, m := range t.Details.Movements {
-		if t.Payment == nil && m.Outcome == contract.Rejected {
+		if !t.HasJournal() && m.Outcome == contract.Rejected {
 			status.Step = string(m.Operation)
 		}
 	}

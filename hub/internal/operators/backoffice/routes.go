@@ -3,9 +3,9 @@ package backoffice
 import (
 	"net/http"
 	"slices"
+	"time"
 
 	"github.com/payhub/payhub/internal/ops"
-	"github.com/payhub/payhub/internal/phee/dialect"
 )
 
 // route is one endpoint of the API. Its permission is that of its rule in [auth.HTTPRules].
@@ -20,8 +20,9 @@ type request struct {
 	actor   string
 	granted Permission // what the gate has allowed
 	body    []byte     // as read
-	// dialect is set on the routes of Payment Hub EE, if the caller names a tenant that keeps its forms.
-	dialect *dialect.Settings
+	// inDialect is set on the routes of Payment Hub EE, if the caller names a tenant that keeps its forms. zone is then that tenant's.
+	inDialect bool
+	zone      *time.Location
 }
 
 // subjects are the parts of the API that read. Each has only the dependencies that it needs, and no state of its own.

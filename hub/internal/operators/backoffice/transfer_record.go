@@ -16,7 +16,6 @@ import (
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
-	"github.com/payhub/payhub/internal/payment/lineage"
 )
 
 // paymentRecord is the response of GET /api/v1/transfers/{id}/record.
@@ -107,14 +106,14 @@ func (a *transferAPI) showRecord(r *request) (any, error) {
 	ctx, cancel := context.WithTimeout(r.Context(), recordTimeout)
 	defer cancel()
 	view, err := a.engine.LookupInstance(ctx, t.InstanceKey)
-	if action.IsGone(err) && t.Payment != nil {
+	if action.IsGone(err) && t.HasJournal() {
 		record.JournalExpired, record.Operations = true, t.Payment.Operations
 	}
 	if err == nil || action.IsGone(err) {
 		record.Journal = append(record.Journal, view.Journal...)
 		if action.CheckTenant(ctx, "") != nil {
 			hideHookResults(record.Journal)
-			record.Journal = withoutOthersProducts(ctx, journal.WithLegs(view), record.Journal)
+			record.Journal = withoutOthersProducts(ctx, journal.Read(view), record.Journal)
 		}
 		record.Callbacks, err = a.callbacksOf(ctx, t)
 	}
@@ -165,9 +164,9 @@ func refundsOf(ctx context.Context, store *ops.Store, t ops.Transfer) ([]recorde
 	return refunds, nil
 }
 
-// returnedFees lists the fees of a payment that a refund reverses. A payment without legs is nil.
+// returnedFees lists the fees of a payment that a refund reverses.
 func returnedFees(original, refund *payment.Payment) (fees []returnedFee) {
-	if original == nil || refund == nil || refund.Terms.Refund == nil {
+	if refund == nil || refund.Terms.Refund == nil {
 		return nil
 	}
 	for _, l := range original.Legs {
@@ -176,26 +175,6 @@ func returnedFees(original, refund *payment.Payment) (fees []returnedFee) {
 		}
 	}
 	return fees
-}
-
-// addBalance sets Refunded and Refundable.
-func (a *transferAPI) addBalance(ctx context.Context, record *paymentRecord, t ops.Transfer) error {
-	if t.Payment == nil || len(t.Payment.Legs) == 0 {
-		record.addBalanceWithoutLegs(t)
-		return nil
-	}
-	l, err := a.store.LineageOf(ctx, t.Payment)
-	if err != nil {
-		return err
-	}
-	ctx, cancel := context.WithTimeout(ctx, recordTimeout)
-	defer cancel()
-	refundable, err := a.payments.MostRefundable(ctx, t)
-	if err != nil { // The engine cannot be read, so the store's lineage is the best that is known.
-		refundable = l.Most(lineage.Request{Kind: lineage.Refund}, lineage.Policy{})
-	}
-	record.Refunded, record.Refundable = unlessZero(l.Refunded()), unlessZero(refundable)
-	return nil
 }
 
 func unlessZero(amount money.Amount) string {

@@ -40,8 +40,8 @@ func (a *transferAPI) showTransfer(r *request) (any, error) {
 	} else if err != nil {
 		return nil, err
 	}
-	if err := a.translateLegs(r.Context(), &d.Transfer); err != nil {
-		return nil, err
+	if !d.Request && d.Details.Legs == nil && d.Details.Debit.Value != "" { // A list has only the legs that the hub has executed.
+		d.Details.Legs = ops.LegsOf(r.Context(), d.Tenant, d.Payment)
 	}
 	recorded := d.Payment
 	d.Products = ops.EffectsOf(r.Context(), &d.Transfer).Products
@@ -71,21 +71,6 @@ func (a *transferAPI) addReportedReturns(ctx context.Context, t *ops.Transfer, r
 	if latest != recorded {
 		t.Details.Returns = payment.ReturnLines(latest)
 	}
-}
-
-// translateLegs gives legs to the payment of a released flow, if that flow records what it debits.
-func (a *transferAPI) translateLegs(ctx context.Context, t *ops.Transfer) error {
-	if t.Payment != nil || t.Request || t.Details.Debit.Value == "" {
-		return nil
-	}
-	p, instance, err := a.store.ReadPayment(ctx, t.Tenant, t.TransactionID)
-	if errors.Is(err, ops.ErrNotFound) {
-		return nil
-	}
-	if err == nil && instance == t.InstanceKey {
-		t.Details.Legs = ops.LegsOf(ctx, t.Tenant, p)
-	}
-	return err
 }
 
 // actionsAbout gives what was done about a payment, newest first: to itself, and to an instance that works for it.

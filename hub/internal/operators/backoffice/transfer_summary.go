@@ -87,31 +87,16 @@ func bookingsOfPayout(t *ops.Transfer) []string {
 	return payment.ReturnBookings(t.Payment)
 }
 
-func refundedOf(ctx context.Context, store *ops.Store, t ops.Transfer) (string, error) {
-	if t.Payment == nil {
-		return refundedWithoutLegs(ctx, store, t)
-	}
-	l, err := store.LineageOf(ctx, t.Payment)
-	if err != nil {
-		return "", err
-	}
-	return unlessZero(l.Refunded()), nil
-}
-
 // noteRefunded adds the sum of a payment's COMMITTED refunds, which may be empty, to its summary.
 func noteRefunded(t *ops.Transfer, refunded string) {
 	back, err := money.Parse(refunded, t.Currency)
 	if err != nil {
 		return
 	}
-	paid := t.Amount
-	if t.Payment != nil {
-		paid = payment.RefundableAmount(t.Payment, false).Value
-		if returned := payment.Returned(t.Payment); returned.Currency == back.Currency {
-			back.Minor += returned.Minor
-		}
+	if returned := payment.Returned(t.Payment); returned.Currency == back.Currency {
+		back.Minor += returned.Minor
 	}
-	whole, err := money.Parse(paid, t.Currency)
+	whole, err := money.Parse(payment.RefundableAmount(t.Payment, false).Value, t.Currency)
 	inFull := err == nil && back.Minor >= whole.Minor
 	switch s := t.Details.Summary; {
 	case s.Undone != "" && inFull:

@@ -31,7 +31,7 @@ func transferRow(t *ops.Transfer) []string {
 	if t.State == string(contract.Aborted) { // the fees were planned, and never charged
 		d.Payer.Fee, d.Payer.FeeCurrency, d.Payee.Fee, d.Payee.FeeCurrency = "", "", "", ""
 	}
-	if t.Payment != nil {
+	if t.HasJournal() {
 		d.Kind = string(t.Payment.Terms.KindOrDefault())
 	}
 	rail, receipt := railReceipt(d.Legs)

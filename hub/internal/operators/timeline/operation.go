@@ -14,11 +14,11 @@ const noticeable = 1000
 // operationEntries returns the calls to places. One whose result came at once has no entry for its request.
 func operationEntries(t ops.Transfer) (requests, results []Entry) {
 	for _, m := range t.Details.Movements {
-		if t.Payment == nil { // A flow without legs records no time for an operation.
+		o := t.OperationOf(m)
+		if o == nil { // A flow's own result has no time.
 			results = append(results, resultEntry(t, m, t.ChangedAt, cmp.Or(outcomeKeys[m.Outcome], "unknown")))
 			continue
 		}
-		o := t.Payment.Operation(m.Key)
 		sentAt := payment.TimeOfSending(o)
 		wasSent := sentAt != 0 && o.State != payment.Void && !o.RuledOut
 		switch {

@@ -82,7 +82,7 @@ func paymentWait(f Facts, step string, since int64) Entry {
 // lastOperation returns the latest operation that the user may see and that matches, or nil.
 func lastOperation(t ops.Transfer, matches func(*payment.Operation) bool) (ops.Movement, *payment.Operation) {
 	for _, m := range slices.Backward(t.Details.Movements) {
-		if o := t.Payment.Operation(m.Key); matches(o) {
+		if o := t.OperationOf(m); o != nil && matches(o) {
 			return m, o
 		}
 	}

@@ -31,10 +31,10 @@ type subject struct {
 	find func(id string) (*subject, error)
 }
 
-// findSubject returns nil if no payment with legs has the id.
+// findSubject returns nil if no payment with a lineage has the id.
 func findSubject(ctx context.Context, store *ops.Store, id string) (*subject, error) {
 	t, err := store.Transfer(ctx, id)
-	if errors.Is(err, ops.ErrNotFound) || err == nil && (t.Payment == nil || len(t.Payment.Legs) == 0) {
+	if errors.Is(err, ops.ErrNotFound) || err == nil && (t.Payment.CheckAdjustable() != nil || len(t.Payment.Legs) == 0) {
 		return nil, nil
 	}
 	if err != nil {

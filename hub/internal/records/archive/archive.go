@@ -42,7 +42,7 @@ func New(store *ops.Store, retention time.Duration, now func() time.Time) *Archi
 	return &Archive{store: store, retention: retention, now: now}
 }
 
-// Record is a payment, a refund's request or a request to pay. For a payment without legs, Payment is a translation.
+// Record is a payment, a refund's request or a request to pay.
 type Record = ops.Transfer
 
 func unavailable(err error) error { return fmt.Errorf("%w: %w", ErrUnavailable, err) }
@@ -70,9 +70,9 @@ func (a *Archive) Keeps(from time.Time) bool {
 	return a.StoreRetention == 0 || a.now().Sub(from) < a.StoreRetention
 }
 
-// IsOld reports whether a payment with legs was COMMITTED so long ago that it may have left the engine.
+// IsOld reports whether an adjustable payment was COMMITTED so long ago that it may have left the engine.
 func (a *Archive) IsOld(p *payment.Payment) bool {
-	if a == nil || p.Inferred != nil || p.History.Final != contract.Committed {
+	if a == nil || p.CheckAdjustable() != nil || p.History.Final != contract.Committed {
 		return false
 	}
 	return a.IsOnlyRecord(time.UnixMilli(p.History.ChangedAt))
@@ -89,12 +89,6 @@ func (a *Archive) Payment(ctx context.Context, id string, matches func(*payment.
 	for _, r := range records {
 		if r.Request || !final(r) || found.State == string(contract.Committed) {
 			continue
-		}
-		if r.Payment == nil {
-			owner := payment.Terms{Tenant: r.Tenant, PayeeTenant: r.PayeeTenant}.Owner()
-			if r.Payment, _, err = a.store.ReadPayment(ctx, owner, id); err != nil {
-				return Record{}, unavailable(err)
-			}
 		}
 		if matches(r.Payment) {
 			found = r

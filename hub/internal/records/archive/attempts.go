@@ -45,8 +45,11 @@ func (r Attempts) Others(ctx context.Context, p *payment.Payment) (all []*paymen
 // read returns nil if there is no such payment.
 func (r Attempts) read(ctx context.Context, key sdk.OnceKey) (*payment.Payment, error) {
 	view, err := r.Engine.Lookup(ctx, key)
+	if err == nil {
+		return journal.Read(view), nil
+	}
 	if !errors.Is(err, sdk.ErrNotFound) {
-		return journal.WithLegs(view), err
+		return nil, err
 	}
 	old, err := r.Archive.Payment(ctx, key.Key, func(p *payment.Payment) bool { return p.Terms.Owner() == key.Tenant })
 	if errors.Is(err, sdk.ErrNotFound) {

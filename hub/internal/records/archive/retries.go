@@ -38,10 +38,7 @@ func (a *Archive) RetryOf(ctx context.Context, p *payment.Payment) (string, erro
 // paysAgain reports whether a batch has paid the row of a payment. It may have corrected the payee.
 func (a *Archive) paysAgain(ctx context.Context, batch string, p *payment.Payment) (bool, error) {
 	isRetry := func(t ops.Transfer) bool {
-		if t.Payment == nil || payment.ReturnedInFull(t.Payment) {
-			return false
-		}
-		return slices.Contains(t.Payment.Terms.RetryOf, p.Terms.TransactionID)
+		return slices.Contains(t.Payment.Terms.RetryOf, p.Terms.TransactionID) && !payment.ReturnedInFull(t.Payment)
 	}
 	paid := ops.TransferFilter{BatchID: batch, States: []string{string(contract.Committed)}}
 	for page := (ops.Page{}); ; {

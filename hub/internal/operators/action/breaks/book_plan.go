@@ -263,7 +263,7 @@ func (k *Kinds) paymentOf(ctx context.Context, body *RowBooking, c ops.BreakCase
 	id, onRail := strings.CutPrefix(c.Break.Item.Place, ops.PlaceRailPrefix)
 	// A rail that is no longer configured has no statements of its own, and may be this one under its former id.
 	mayBeHere := func(l payment.Leg) bool { return l.Rail == id || l.Rail != "" && k.Rails.Find(c.Tenant, l.Rail) == nil }
-	switch isElsewhere := onRail && t.Payment != nil && !slices.ContainsFunc(t.Payment.Legs, mayBeHere); {
+	switch isElsewhere := onRail && t.Payment.CheckAdjustable() == nil && !slices.ContainsFunc(t.Payment.Legs, mayBeHere); {
 	case isElsewhere && !wasRoutedTo(t.Payment, id):
 		return t, action.Invalid("the payment was not made on the rail %s", id)
 	case isElsewhere && body.As == contract.BookReturn && !hasPaidAt(t.Payment, id):

@@ -84,7 +84,7 @@ func (k *Kinds) toAssign(ctx context.Context, r Assignment, leg string) (d drawn
 		return d, err
 	}
 	notThere := action.Conflict("see payhub payment suspense", "the payment's money is not in a suspense account").Coded("nothing-left")
-	if d.transfer.Payment == nil || len(d.transfer.Payment.Legs) == 0 {
+	if d.transfer.Payment.CheckAdjustable() != nil || len(d.transfer.Payment.Legs) == 0 {
 		return d, notThere
 	}
 	if d.funds, err = k.fundsOf(ctx, d.transfer.Payment); err != nil {

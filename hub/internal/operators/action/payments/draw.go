@@ -125,7 +125,7 @@ func checkDebtor(e *action.Effect, l *lineage.Lineage) error {
 
 // checkWaiver checks that a refund is one which an approver can set aside.
 func (k *Kinds) checkWaiver(ctx context.Context, t ops.Transfer, refundID string) error {
-	if k.Intake == nil || t.Payment == nil {
+	if k.Intake == nil || t.Payment.CheckAdjustable() != nil {
 		return action.Invalid("despite: %v", refund.ErrNotWaivable)
 	}
 	book, err := k.Intake.Refunds().OfRecorded(ctx, t.Payment)

@@ -158,7 +158,7 @@ func wantedRefund(a contract.OperatorAction, t ops.Transfer) (lineage.Request, e
 // checkRefund checks a refund against what is left of its payment now, and adds its movements to the effect. If no amount could go
 // to the payer, the effect says why.
 func (k *Kinds) checkRefund(ctx context.Context, e *action.Effect, t ops.Transfer, wanted lineage.Request) error {
-	if t.Payment == nil { // Its flow makes the checks.
+	if t.Payment.CheckAdjustable() != nil { // Its flow makes the checks.
 		return nil
 	}
 	f, err := k.fundsOf(ctx, t.Payment)
@@ -219,7 +219,7 @@ func (k *Kinds) refundable(ctx context.Context, t ops.Transfer, amount *contract
 				With(contract.Fact{Code: "amount-too-large", Amount: *amount, Limit: contract.Amount{Value: t.Amount, Currency: t.Currency}})
 		}
 	}
-	if amount != nil || t.Payment != nil { // The lineage of a payment with legs has its remainder.
+	if amount != nil || t.Payment.CheckAdjustable() == nil { // Its lineage has the remainder.
 		return nil
 	}
 	earlier, state, err := k.Refunds.RefundOf(ctx, t.PayeeTenant, t.TransactionID)

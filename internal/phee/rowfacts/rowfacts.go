@@ -1,4 +1,6 @@
-package ops
+// Package rowfacts keeps the facts of a payment without legs, as the operations store has them: a JSON object of the flow's root variables,
+// corrected by its journal, and some members that begin with "$". The package is pure.
+package rowfacts
 
 import (
 	"encoding/json"
@@ -9,6 +11,34 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/phee/observer"
 )
+
+// The members of a row's facts that come from the payment's journal.
+const (
+	factJournal    = "$journal"    // the folded journal, while entries can change the status
+	factReferences = "$references" // those of providers, which may arrive after the end
+	factStatus     = "$status"     // the status by the journal
+	factOwnPayout  = "$ownPayout"  // a task of the flow's own has paid the payee
+	factCollection = "$collection" // it was ordered as a collection
+)
+
+// withoutJournal is the status of a payment with money tasks whose journal has not reached the store.
+var withoutJournal = contract.Status{
+	State: contract.InDoubt,
+	Reason: "the operations store lacks this payment's journal, so it cannot tell the state. If Kafka or a rebuild fills the store, " +
+		"add journal to filter.include of that exporter. The payment API has the true state",
+}
+
+// readLenient reads what has the expected shape, and leaves the other fields empty.
+func readLenient(text []byte, into any) { _ = json.Unmarshal(text, into) }
+
+// Apply folds new entries into a payment's facts.
+func Apply(known map[string]json.RawMessage, entries []sdk.JournalEntry) {
+	applyJournal(known, entries)
+	noteReferences(known, entries)
+}
+
+// HasStatus reports whether a journal has given the facts a status.
+func HasStatus(known map[string]json.RawMessage) bool { return known[factStatus] != nil }
 
 // applyJournal folds new entries into a payment's facts, and replaces what its variables say with what the journal says. Lists and
 // reconciliation then read the results that the status was derived from.
@@ -55,8 +85,8 @@ func applyJournal(known map[string]json.RawMessage, entries []sdk.JournalEntry) 
 	}
 }
 
-// withFact returns the stored facts of a payment with one result replaced.
-func withFact(facts, name string, result contract.Result) string {
+// WithResult returns the stored facts of a payment with one result replaced.
+func WithResult(facts, name string, result contract.Result) string {
 	known := map[string]json.RawMessage{}
 	readLenient([]byte(facts), &known)
 	known[name], _ = json.Marshal(result) // strings only
@@ -100,8 +130,8 @@ func noteReferences(known map[string]json.RawMessage, entries []sdk.JournalEntry
 	}
 }
 
-// ownStatus is the status of a payment by its own flow, from its facts.
-func ownStatus(known []byte, ended bool) contract.Status {
+// Status is the status of a payment by its own flow, from its facts.
+func Status(known []byte, ended bool) contract.Status {
 	var f struct {
 		Status contract.Status `json:"$status"`
 		Steps  bool            `json:"$steps"`
@@ -117,32 +147,4 @@ func ownStatus(known []byte, ended bool) contract.Status {
 		return f.Status.Ended()
 	}
 	return f.Status
-}
-
-// opensWithoutLegs reports whether the change has the first entry of a payment without legs.
-func (c *PaymentChange) opensWithoutLegs() bool {
-	return len(c.Journal) > 0 && observer.Opens(c.Journal[0])
-}
-
-// accessOfVariables returns the columns of a request, or of a payment without legs. Their facts have no metadata of a caller.
-func accessOfVariables(known string) (c accessColumns) {
-	type folded struct {
-		Terms struct {
-			CreatedBy string `json:"createdBy"`
-		} `json:"terms"`
-	}
-	var f struct {
-		Payment     folded `json:"$journal"`
-		Request     folded `json:"$openRequest"`
-		RequestedBy string `json:"$requestedBy"`
-	}
-	readLenient([]byte(known), &f)
-	c.createdBy = firstOf(f.RequestedBy, f.Request.Terms.CreatedBy, f.Payment.Terms.CreatedBy)
-	switch {
-	case strings.Contains(known, `"source":"`+contract.SourceHook+`"`):
-		c.failureSource = failedByHook
-	case strings.Contains(known, `"step":"`+contract.VarPayeeLookup+`"`), strings.Contains(known, `"step":"`+contract.VarCredit+`"`):
-		c.failureSource = failedAtPayee
-	}
-	return c
 }
