@@ -16,7 +16,6 @@ import (
 	"github.com/payhub/payhub/hub/internal/orders/starts"
 	"github.com/payhub/payhub/hub/internal/rules/velocity"
 	"github.com/payhub/payhub/internal/payment"
-	"github.com/payhub/payhub/internal/payment/journal"
 )
 
 // assumed is a payment that a flow has started in a case without settings. It passes the hub's checks of authority, but does not run.
@@ -91,15 +90,14 @@ func (r *run) startOnce(ctx context.Context, w *work, request starts.Request) (s
 }
 
 func (r *run) planStart(ctx context.Context, w *work, request starts.Request, id string) (starts.Plan, error) {
-	view, _ := r.client.Lookup(ctx, r.latest().key) // A case that a timer starts has no instance of its own.
-	if parent := journal.WithLegs(view); parent != nil && view.Key == rootOf(w) {
+	if parent := r.paymentAt(ctx, r.latest().key); parent.Payment != nil && parent.view.Key == rootOf(w) {
 		var others []payment.Refund
 		for _, other := range r.assumed {
 			if !other.outcome.Void {
 				others = append(others, other.plan.Start.Draw)
 			}
 		}
-		return starts.FromLeg(parent, parent.Terms.Owner(), request, id, others)
+		return starts.FromLeg(parent.Payment, parent.Terms.Owner(), request, id, others)
 	}
 	var tenants []tenant.Tenant
 	for _, id := range sortedKeys(r.Setup.Tenants) {

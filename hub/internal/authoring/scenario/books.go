@@ -10,6 +10,7 @@ import (
 	"github.com/payhub/payhub/adapters/ams/ledger"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/hub/internal/authoring/phee/amsmock"
 )
 
 // books are the account systems of one case. Opening a ledger takes much longer than a case, so all cases and tenants share one,
@@ -21,6 +22,15 @@ type books struct {
 }
 
 func (b books) prefix(tenant string) string { return fmt.Sprintf("%d/%s/", b.number, tenant) }
+
+// forJobs returns the books as the ams.* jobs see them.
+func (b books) forJobs() amsmock.Books {
+	prefixes := map[string]string{}
+	for tenant := range b.tenants {
+		prefixes[tenant] = b.prefix(tenant)
+	}
+	return amsmock.Books{Ledger: b.ledger, Prefixes: prefixes}
+}
 
 func (b books) open(ctx context.Context) error {
 	for _, tenant := range sortedKeys(b.tenants) {

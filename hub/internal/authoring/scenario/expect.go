@@ -72,13 +72,9 @@ func (r *run) checkPayments(ctx context.Context, want []string) []string {
 	return nil
 }
 
-// feeOf is the sum of the fee legs, or the fee that a hook has set in a flow without legs.
+// feeOf is the sum of the fee legs.
 func feeOf(view sdk.InstanceView) (sum money.Amount, err error) {
-	p := journal.WithLegs(view)
-	if p == nil {
-		return feeWithoutLegs(view), nil
-	}
-	for _, l := range p.Legs {
+	for _, l := range journal.Read(view).Legs {
 		if l.Bearer != "" && err == nil {
 			sum.Currency = cmp.Or(sum.Currency, l.Amount.Currency)
 			sum, err = sum.Add(l.Amount)

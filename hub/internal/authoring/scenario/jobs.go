@@ -10,6 +10,7 @@ import (
 	rest "github.com/payhub/payhub/connectors/http"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/authoring/phee/amsmock"
 )
 
 // work is an open job, or a user task if it has no job type.
@@ -31,7 +32,7 @@ func (w *work) request() json.RawMessage {
 // lease outlasts every case, so that no job is delivered twice.
 const lease = 100 * 365 * 24 * time.Hour
 
-func (r *run) hasWorker(w *work) bool { return serves(w.jobType) || r.hub.serves(w.jobType) }
+func (r *run) hasWorker(w *work) bool { return amsmock.Serves(w.jobType) || r.hub.serves(w.jobType) }
 
 // mocked returns the next response of a mock. After the last one a built-in worker takes over; without one the last repeats.
 func (r *run) mocked(name string, builtIn bool) (response, bool) {
@@ -130,7 +131,7 @@ func (r *run) respond(ctx context.Context, w *work, with response) error {
 		return fmt.Errorf("by and forbidden apply to native user tasks only, and %s is a job", w.element)
 	case with.Fault == faultUnreachable || with.Fault == faultPending || with.Fault == faultUnconfirmed:
 		return fmt.Errorf("the fault %s applies to operations only, such as payee.payout, and %s is a job", with.Fault, w.element)
-	case (with.Reject != "" || with.Fault != "") && !serves(w.jobType) && (with.Fault != faultNone || !r.hasWorker(w)):
+	case (with.Reject != "" || with.Fault != "") && !amsmock.Serves(w.jobType) && (with.Fault != faultNone || !r.hasWorker(w)):
 		return fmt.Errorf("reject and every fault but timeout apply to operations and ams.* jobs only, and %s is of type %s",
 			w.element, w.jobType)
 	}
@@ -172,12 +173,12 @@ func (r *run) result(ctx context.Context, w *work, with response) (any, error) {
 	unknown := contract.Result{Outcome: contract.Unknown, Reason: "the account system did not respond"}
 	switch {
 	case with.Reject != "":
-		return rejection(with.Reject), nil
+		return amsmock.Rejection(with.Reject), nil
 	case with.Fault == faultLostRequest:
 		return unknown, nil
 	case with.Fault == faultLostResponse:
-		_, err := r.books.do(ctx, w.jobType, w.request())
+		_, err := r.books.forJobs().Do(ctx, w.jobType, w.request())
 		return unknown, err
 	}
-	return r.books.do(ctx, w.jobType, w.request())
+	return r.books.forJobs().Do(ctx, w.jobType, w.request())
 }

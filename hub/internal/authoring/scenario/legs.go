@@ -13,7 +13,6 @@ import (
 	"github.com/payhub/payhub/hub/internal/authoring/moneytask"
 	"github.com/payhub/payhub/hub/internal/execution/executor"
 	"github.com/payhub/payhub/internal/payment"
-	"github.com/payhub/payhub/internal/payment/journal"
 )
 
 // deliver serves the jobs of a step that wait for a worker.
@@ -68,20 +67,20 @@ func (r *run) respondAtPlace(waiting *request, with response) error {
 // decide is an operator's decision about the oldest payment that is in doubt, or else about the case's latest payment.
 func (r *run) decide(ctx context.Context, decision contract.Decision) error {
 	s := payment.Signal{Decision: &payment.Decision{Decision: decision, By: "scenario"}}
-	view, err := r.client.Lookup(ctx, r.latest().key)
+	decided := r.paymentAt(ctx, r.latest().key)
 	for _, p := range r.payments(ctx) {
 		if o := p.Undecided(); o != nil {
-			view, s.Reference, err = p.view, o.Reference, nil
+			decided, s.Reference = p, o.Reference
 			break
 		}
 	}
 	switch {
-	case err != nil || journal.WithLegs(view) == nil:
+	case decided.Payment == nil:
 		return errors.New("decide needs a flow with money tasks")
 	case s.Reference == "" && decision != contract.DecideRetry:
 		return errors.New("no operation has an outcome that is unknown after its deadline, so there is nothing to decide")
 	}
-	return r.signal(view.Key, payment.SignalDecision+strconv.Itoa(len(view.Journal)), s)
+	return r.signal(decided.view.Key, payment.SignalDecision+strconv.Itoa(len(decided.view.Journal)), s)
 }
 
 func (r *run) signal(owner int64, name string, s payment.Signal) error {

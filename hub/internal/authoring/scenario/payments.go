@@ -69,12 +69,17 @@ func (r *run) states(ctx context.Context) []string {
 // payments returns every payment with legs, oldest first.
 func (r *run) payments(ctx context.Context) (all []current) {
 	for _, key := range r.keys {
-		view, _ := r.client.Lookup(ctx, key) // It may have passed its retention.
-		if p := journal.WithLegs(view); p != nil {
-			all = append(all, current{Payment: p, view: view})
+		if p := r.paymentAt(ctx, key); p.Payment != nil {
+			all = append(all, p)
 		}
 	}
 	return all
+}
+
+// paymentAt returns no Payment unless the key's instance has legs.
+func (r *run) paymentAt(ctx context.Context, key sdk.OnceKey) current {
+	view, _ := r.client.Lookup(ctx, key) // It may have passed its retention, and a case that a timer starts has no instance of its own.
+	return current{Payment: journal.WithLegs(view), view: view}
 }
 
 // started is what a case can expect of a payment that a flow has started.

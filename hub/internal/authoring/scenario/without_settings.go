@@ -11,6 +11,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/hub/internal/authoring/phee/amsmock"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/execution/executor"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
@@ -101,7 +102,7 @@ func (r *run) describePayment(tenants *tenant.Directory, once sdk.Once) (sdk.Onc
 	if p.PayerRail != "" || p.PayeeRail != "" {
 		return once, fmt.Errorf("the flow %q has no money tasks, so it cannot use a rail", once.ProcessID)
 	}
-	once, _, err = hooks.Attach(tenants, r.withoutLegs(once, terms))
+	once, _, err = hooks.Attach(tenants, amsmock.Start(once, terms, p.Incoming, r.Setup.Variables, start))
 	return once, err
 }
 

@@ -1,4 +1,5 @@
-package scenario
+// Package amsmock lets a scenario run a flow without legs: it starts such a flow, and serves its ams.* jobs from the case's ledger.
+package amsmock
 
 import (
 	"context"
@@ -7,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/adapters/ams"
+	"github.com/payhub/payhub/adapters/ams/ledger"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/phee/jobs"
@@ -20,8 +22,8 @@ type amsRequest struct {
 	Amount                                                       contract.Amount
 }
 
-// serves reports whether a job type is that of an account system.
-func serves(jobType string) bool {
+// Serves reports whether a job type is that of an account system.
+func Serves(jobType string) bool {
 	switch jobType {
 	case contract.JobLookup, contract.JobQuote, contract.JobStatus,
 		contract.JobHold, contract.JobCredit, contract.JobBook, contract.JobRelease, contract.JobReverse:
@@ -30,16 +32,24 @@ func serves(jobType string) bool {
 	return false
 }
 
-// do executes a job and returns its result.
-func (b books) do(ctx context.Context, jobType string, request json.RawMessage) (any, error) {
+// Books are the account systems of one case.
+type Books struct {
+	Ledger *ledger.Ledger
+	// Prefixes begin the accounts, aliases and keys of each tenant in the ledger.
+	Prefixes map[string]string
+}
+
+// Do executes a job and returns its result.
+func (b Books) Do(ctx context.Context, jobType string, request json.RawMessage) (any, error) {
 	var r amsRequest
 	if err := json.Unmarshal(request, &r); err != nil {
 		return nil, fmt.Errorf("the variable request is not valid: %w", err)
 	}
-	if _, known := b.tenants[r.Tenant]; !known {
+	prefix, known := b.Prefixes[r.Tenant]
+	if !known {
 		return jobs.Refused(ams.Code(contract.CodeUnknownTenant)), nil
 	}
-	prefix, systems := b.prefix(r.Tenant), func(string) (ams.System, bool) { return b.ledger, true }
+	systems := func(string) (ams.System, bool) { return b.Ledger, true }
 	key, account := ams.Reference(prefix+r.Key), ams.Account(prefix+r.Account)
 	amount, err := money.Parse(r.Amount.Value, r.Amount.Currency)
 	switch jobType {
@@ -54,24 +64,24 @@ func (b books) do(ctx context.Context, jobType string, request json.RawMessage) 
 		result.Reference = strings.TrimPrefix(result.Reference, prefix)
 		return result, nil
 	case contract.JobRelease:
-		return resultOf(b.ledger.Release(ctx, ams.ReleaseRequest{Reference: key, Hold: ams.Reference(prefix + r.HoldKey)}), r.Key), nil
+		return resultOf(b.Ledger.Release(ctx, ams.ReleaseRequest{Reference: key, Hold: ams.Reference(prefix + r.HoldKey)}), r.Key), nil
 	case contract.JobReverse:
 		original := ams.Reference(prefix + r.OriginalKey)
-		return resultOf(b.ledger.Reverse(ctx, ams.ReverseRequest{Reference: key, Original: original, Reason: r.Reason}), r.Key), nil
+		return resultOf(b.Ledger.Reverse(ctx, ams.ReverseRequest{Reference: key, Original: original, Reason: r.Reason}), r.Key), nil
 	}
 	switch {
 	case err != nil:
 		return jobs.Refused(ams.CodeInvalidRequest), nil
 	case jobType == contract.JobQuote:
-		outcome := b.ledger.Quote(ctx, ams.QuoteRequest{Reference: key, Account: account, Direction: ams.DirectionCredit, Amount: amount})
+		outcome := b.Ledger.Quote(ctx, ams.QuoteRequest{Reference: key, Account: account, Direction: ams.DirectionCredit, Amount: amount})
 		return contract.QuoteResult{Result: resultOf(outcome, r.Key), Fee: contract.Amount{Value: "0", Currency: r.Amount.Currency}}, nil
 	case jobType == contract.JobHold:
-		return resultOf(b.ledger.Hold(ctx, ams.HoldRequest{Reference: key, Account: account, Amount: amount}), r.Key), nil
+		return resultOf(b.Ledger.Hold(ctx, ams.HoldRequest{Reference: key, Account: account, Amount: amount}), r.Key), nil
 	case jobType == contract.JobCredit:
-		return resultOf(b.ledger.Credit(ctx, ams.CreditRequest{Reference: key, Account: account, Amount: amount}), r.Key), nil
+		return resultOf(b.Ledger.Credit(ctx, ams.CreditRequest{Reference: key, Account: account, Amount: amount}), r.Key), nil
 	}
 	hold := ams.Reference(prefix + r.HoldKey)
-	return resultOf(b.ledger.Book(ctx, ams.BookRequest{Reference: key, Hold: hold, Amount: amount}), r.Key), nil
+	return resultOf(b.Ledger.Book(ctx, ams.BookRequest{Reference: key, Hold: hold, Amount: amount}), r.Key), nil
 }
 
 func resultOf[T any](outcome ams.Outcome[T], reference string) contract.Result {
@@ -84,4 +94,5 @@ func resultOf[T any](outcome ams.Outcome[T], reference string) contract.Result {
 	return contract.Result{Outcome: contract.Done, Reference: reference}
 }
 
-func rejection(code string) contract.Result { return jobs.Refused(ams.Code(code)) }
+// Rejection returns the result of a job that an account system has rejected.
+func Rejection(code string) contract.Result { return jobs.Refused(ams.Code(code)) }
