@@ -46,7 +46,8 @@ var wrongSettings = map[string]string{
 	oneRail + ", statementRows: {withinDays: 11}}]":                 "withinDays must be",
 	oneRail + `, references: {rules: [{match: "(", account: a}]}}]`: "needs a regular expression",
 
-	"accountSystem: {kind: abacus}":                                                                       "must be ledger, fineract, blnk, http",
+	"accountSystem: {kind: abacus}": "must be ledger, fineract, blnk, http",
+
 	"accountSystem: {kind: blnk}":                                                                         "without a url",
 	"accountSystems: [{id: b}]":                                                                           "must be http, fineract or blnk",
 	furtherSystem + `, match: "("}]`:                                                                      "no regular expression",

@@ -12,6 +12,8 @@ import (
 	"github.com/payhub/payhub/hub/internal/cli/develop"
 )
 
+const grantBounds = `, most: "1", limit: {period: day, amount: "5", currency: USD}`
+
 func TestLintChecksTheNamesOfGrantsAgainstTheSettings(t *testing.T) {
 	for grant, want := range map[string]string{
 		"name: round-up, process: round-up": "",
@@ -19,7 +21,8 @@ func TestLintChecksTheNamesOfGrantsAgainstTheSettings(t *testing.T) {
 		"name: round-up, process: other":    `no tenant has the grant "round-up" for this process`,
 	} {
 		settings := filepath.Join(t.TempDir(), "payhub.yaml")
-		text := "hub: {tenants: [{id: greenbank, accountAttributes: [savings], grants: [{" + grant + "}]}]}"
+		text := "hub: {tenants: [{id: greenbank, accountAttributes: [savings], grants: [{" + grant + ", from: payer, to: payer.savings" +
+			grantBounds + "}]}]}"
 		if err := os.WriteFile(settings, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
@@ -36,7 +39,8 @@ func TestLintChecksTheNamesOfGrantsAgainstTheSettings(t *testing.T) {
 func TestLintFindsAFixedAccountThatPaysBeforeTheHold(t *testing.T) {
 	for from, warns := range map[string]bool{"{account: promotions}": true, "payer.creditLine": false} {
 		settings := filepath.Join(t.TempDir(), "payhub.yaml")
-		text := "hub: {tenants: [{id: greenbank, grants: [{name: overdraft, process: overdraft, from: " + from + ", to: payer}]}]}"
+		text := "hub: {tenants: [{id: greenbank, grants: [{name: overdraft, process: overdraft, from: " + from + ", to: payer" +
+			grantBounds + "}]}]}"
 		if err := os.WriteFile(settings, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}

@@ -151,12 +151,10 @@ func TestRefusedConfigurationsSayWhatWhereAndTheCure(t *testing.T) {
 		{name: "open without security", args: []string{"--http-listen", "0.0.0.0:8080"}, want: []string{"http.listen", "which others can reach, while gateway.security.mode is none"}},
 		{name: "mtls without files", args: []string{"--gateway.security.mode", "mtls"}, want: []string{"needs gateway.security.cert, key and ca"}},
 		{name: "open to whoever says to be the scheme", args: []string{"--scheme-listen", "0.0.0.0:4000"}, want: []string{"scheme.listen", "name scheme.security.cert, key and ca"}},
-		{name: "a scheme that only dev would simulate", args: []string{"--hub.tenants", "[{id: a, scheme: mojaloop}]"}, want: []string{`mojaloop.hub is ""`, "scheme.listen"}},
 		{name: "a scheme without an authority", args: []string{"--scheme.security.cert", "a.pem", "--scheme.security.key", "a.key"}, want: []string{"scheme.security.cert", "all three files or none"}},
 		{name: "names of certificates that nobody shows", args: []string{"--scheme.security.names", "[hub]"}, want: []string{"scheme.security.names", "no certificate is required"}},
 		{name: "callbacks in the open", args: []string{"--callbacks-listen", ":8443"}, want: []string{"callbacks.listen", "name callbacks.security.cert and key"}},
 		{name: "half a certificate for callbacks", args: []string{"--callbacks.security.key", "a.key"}, want: []string{"callbacks.security.cert", "belong together"}},
-		{name: "a tenant's clients without certificates", args: []string{"--hub.tenants", "[{id: greenbank, clients: [green]}]"}, want: []string{"hub.tenants", "requires no certificate"}},
 		{name: "half a certificate of the hub", args: []string{"--hub.gateway", "zeebe:26500", "--hub.security.cert", "a.pem"}, want: []string{"hub.security.cert", "belong together"}},
 		{name: "security of no gateway", args: []string{"--hub.security.ca", "a.pem"}, want: []string{"hub.security.ca", "the gateway that hub.gateway names, which is empty"}},
 		{

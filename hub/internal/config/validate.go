@@ -84,12 +84,22 @@ func (l *Loaded) validate() error {
 	l.validateApprovals(refuse)
 	l.validateSchemeNames(refuse)
 	l.validatePlaintext(refuse)
-	if l.validateTenants != nil {
-		if err := l.validateTenants(l); err != nil {
-			wrong = append(wrong, fmt.Errorf("%s (from %s): %w", keyTenants, l.origin[keyTenants], err))
-		}
+	return errors.Join(append(wrong, l.tenantsVerdict())...)
+}
+
+// tenantsVerdict returns the error of Sources.Validate.
+func (l *Loaded) tenantsVerdict() error {
+	if l.validateTenants == nil {
+		return nil
 	}
-	return errors.Join(wrong...)
+	switch err := l.validateTenants(l); {
+	case err == nil:
+		return nil
+	case l.applied:
+		return fmt.Errorf("%s: %w", keyTenants, err)
+	default:
+		return fmt.Errorf("%s (from %s): %w", keyTenants, l.origin[keyTenants], err)
+	}
 }
 
 func (l *Loaded) validateEngineTimes(refuse func(key, format string, args ...any)) {

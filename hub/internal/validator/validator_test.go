@@ -29,6 +29,8 @@ func TestRulesThatDependOnTheNodeOrItsBinary(t *testing.T) {
 		want            string
 	}{
 		{"scheme: mojaloop", anyRole, false, "must be the scheme's address"},
+		{"scheme: mojaloop", anyRole, false, "scheme.listen is empty"},
+		{"clients: [green]", anyRole, false, "hub.tenants (from environment PAYHUB_HUB_TENANTS): tenant \"greenbank\": it has clients"},
 		{"scheme: mojaloop", anyRole, true, ""},
 		{"routes: [{rails: [simrail]}]", anyRole, false, "is no rail"},
 		{"routes: [{rails: [simrail]}]", anyRole, true, ""},

@@ -34,7 +34,7 @@ func TestBadGrantsOfAgreementsHaveClearErrors(t *testing.T) {
 	} {
 		file := "settings: init\ntenants: {greenbank: {grants: [" + grants + "]}}\n" +
 			"cases: [{payment: {amount: 1 USD}, expect: {state: COMMITTED}}]"
-		if got := strings.Join(runProducts(t, file).Cases[0].Problems, ""); !strings.Contains(got, want) {
+		if got := problemsOf(t, file); !strings.Contains(got, want) {
 			t.Errorf("%s: got %q, want %q", grants, got, want)
 		}
 	}

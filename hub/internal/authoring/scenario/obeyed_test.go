@@ -17,8 +17,10 @@ func TestEverySettingIsObeyedIgnoredWithAWarningOrIrrelevant(t *testing.T) {
 	for _, s := range config.Settings() {
 		keys = append(keys, s.Key)
 	}
-	for field := range reflect.TypeFor[tenant.Tenant]().Fields() {
-		keys = append(keys, "tenant."+field.Tag.Get("koanf"))
+	for _, field := range reflect.VisibleFields(reflect.TypeFor[tenant.Tenant]()) {
+		if !field.Anonymous {
+			keys = append(keys, "tenant."+field.Tag.Get("koanf"))
+		}
 	}
 	listed := slices.Concat(obeyedSettings, irrelevantSettings, sortedKeys(ignoredSettings))
 	covers := func(name, key string) bool { return key == name || strings.HasPrefix(key, name+".") }

@@ -110,10 +110,18 @@ func TestBadHooksHaveClearErrors(t *testing.T) {
 		fmt.Sprintf(ever, "payer", 1001):                                                  "limit.count of 1 to 1000",
 	} {
 		file := "settings: init\ntenants: {greenbank: {" + settings + "}}\ncases: [{payment: {amount: 1 USD}, expect: {state: COMMITTED}}]"
-		if got := strings.Join(runProducts(t, file).Cases[0].Problems, ""); !strings.Contains(got, want) {
+		if got := problemsOf(t, file); !strings.Contains(got, want) {
 			t.Errorf("%s: got %q, want %q", settings, got, want)
 		}
 	}
+}
+
+// problemsOf returns why a file's settings are rejected, or else why its first case fails.
+func problemsOf(t *testing.T, source string) string {
+	if err := new(flowtest.Folder).Add("testdata/a.test.yaml", []byte(source)); err != nil {
+		return err.Error()
+	}
+	return strings.Join(runProducts(t, source).Cases[0].Problems, "")
 }
 
 // runProducts runs a file with the built-in flows, productModels and some further models.

@@ -96,26 +96,21 @@ func TestACaseGetsTheRulesOfItsSettingsAndOnlyMocks(t *testing.T) {
 	mustPass(t, runFiles(t, string(read(t, "testdata/settings.test.yaml"))))
 }
 
-func TestAChangedCopyOfARetiredFlowMustBeBoundAsOnAHub(t *testing.T) {
+func TestAChangedCopyOfARetiredFlowRunsOnlyWhereItIsBound(t *testing.T) {
 	changed := append(retiredflows.BPMN(retiredflows.LocalTransfer), "<!-- with a site's screening -->"...)
 	folder := flowtest.Folder{Models: []sdk.Resource{{Name: "local-transfer.bpmn", Content: changed}}}
 	must(t, folder.Add("a.test.yaml", []byte(`
 settings: init
 payment: {amount: 10 USD}
 cases:
-  - {name: unbound, expect: {state: COMMITTED}}
+  - {name: unbound, expect: {state: COMMITTED, visited: [payment-between-accounts]}}
   - name: bound
     tenants: {greenbank: {flows: {payment-transfer: local-transfer}}}
     expect: {state: COMMITTED, visited: [local-transfer], balances: {green-1: 990, blue-1: 10}}
 `)))
 	report, err := folder.Run(t.Context())
 	must(t, err)
-	if got := strings.Join(report.Cases[0].Problems, "\n"); !strings.Contains(got, "flows: {payment-transfer: local-transfer}") {
-		t.Errorf("the case that binds no flow has the problems %q", got)
-	}
-	if problems := report.Cases[1].Problems; len(problems) > 0 {
-		t.Errorf("the case that binds the copy has the problems %q", problems)
-	}
+	mustPass(t, report)
 }
 
 func TestAFailingCaseWithSettingsSaysWhy(t *testing.T) {
