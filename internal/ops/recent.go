@@ -56,7 +56,8 @@ func (s *Store) Recent(ctx context.Context, since int64) (recent Recent, err err
 		return recent, err
 	}
 	for _, condition := range []string{"resolved_at = 0 AND created_at >= ? ORDER BY created_at", "resolved_at > 0 AND resolved_at >= ? ORDER BY resolved_at"} {
-		err = s.each(ctx, "SELECT key, instance_key, created_at, resolved_at FROM incidents WHERE "+condition+" DESC LIMIT ?", args, func(r row) error {
+		query := "SELECT key, instance_key, created_at, resolved_at FROM incidents WHERE " + condition + " DESC LIMIT ?"
+		err = s.each(ctx, query, args, func(r row) error {
 			var i RecentIncident
 			err := r.Scan(&i.Key, &i.InstanceKey, &i.CreatedAt, &i.ResolvedAt)
 			recent.Incidents = append(recent.Incidents, i)

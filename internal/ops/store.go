@@ -156,7 +156,8 @@ func (s *Store) Close() error {
 // migrationTimeout allows for a new index on years of payments.
 const migrationTimeout = 6 * time.Hour
 
-// ready makes sure that the schema and the rows are this version's. A migration outlasts the call that began it, or a large store would never finish.
+// ready makes sure that the schema and the rows are this version's. A migration outlasts the call that began it, or a large store
+// would never finish.
 func (s *Store) ready(ctx context.Context) error {
 	if s.migrated.Load() {
 		return nil

@@ -28,11 +28,7 @@ type TransferFilter struct {
 	// Reference is any id or reference that a payment has: at a scheme, at a ledger, the caller's.
 	Reference string
 
-	// PayerID and PayeeID are parties' identifiers without their type, PartyID that of either, PartyType the type of any party
-	// that is asked for, such as MSISDN.
-	PayerID, PayeeID, PartyID, PartyType string
-	// PayerFSP and PayeeFSP are institutions.
-	PayerFSP, PayeeFSP string
+	PartyFilter
 	// Amount is decimal text: 10.5 finds 10.50.
 	Amount   string
 	Currency string
@@ -43,12 +39,21 @@ type TransferFilter struct {
 	// Flow is the id of the process that the payment's instance runs, and Version one of its versions.
 	Flow    string
 	Version int32
-	// ByHolder lets PartyID be the beginning of a holder's name too. Names are personal data, so the caller checks who is searching.
-	ByHolder bool
 	// CreatedBy is the key, user or rail that has ordered a payment, such as key:shop.
 	CreatedBy string
 
 	andCollections bool
+}
+
+// PartyFilter is the part of a [TransferFilter] that selects by the payer and the payee.
+type PartyFilter struct {
+	// PayerID and PayeeID are parties' identifiers without their type, PartyID that of either, PartyType the type of any party
+	// that is asked for, such as MSISDN.
+	PayerID, PayeeID, PartyID, PartyType string
+	// PayerFSP and PayeeFSP are institutions.
+	PayerFSP, PayeeFSP string
+	// ByHolder lets PartyID be the beginning of a holder's name too. Names are personal data, so the caller checks who is searching.
+	ByHolder bool
 }
 
 var transferList = listing[Transfer]{
