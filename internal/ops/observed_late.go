@@ -2,11 +2,14 @@ package ops
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"maps"
 	"slices"
 
+	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
+	pheelate "github.com/payhub/payhub/internal/phee/late"
 	"github.com/payhub/payhub/internal/phee/observer"
 	"github.com/payhub/payhub/internal/phee/rowfacts"
 )
@@ -45,8 +48,11 @@ func IsSettlement(process string) bool {
 	return process == contract.LateBooking || process == contract.LateCollection || process == contract.LateReversal || process == contract.HoldCheck
 }
 
-// IsSettlementVariable tells whether a root variable of such an instance matters for its payment.
+// IsSettlementVariable tells whether a root variable matters for another instance's payment: that of a settlement, or a decision.
 func IsSettlementVariable(process, name string) bool {
+	if !IsSettlement(process) {
+		return process == flows.PaymentRecord && name == pheelate.VarDecision
+	}
 	if process == contract.HoldCheck {
 		return name == contract.VarPayment || name == contract.VarScheme || name == contract.VarRelease
 	}
@@ -95,6 +101,7 @@ func (t *transaction) settlements(c *Changes) (payments []int64) {
 			t.fail(err)
 			return nil
 		}
+		payment = cmp.Or(pheelate.DecisionIn(record).Instance, payment)
 		t.exec(`INSERT INTO settlements (instance_key, payment_key, changed_at, record) VALUES (?, ?, ?, ?)
 			ON CONFLICT (instance_key) DO UPDATE SET payment_key = excluded.payment_key, changed_at = excluded.changed_at, record = excluded.record`, key, payment, change.ChangedAt, string(record))
 		if payment != 0 { // it may follow in the next records; without one it was started by hand
@@ -188,6 +195,8 @@ func (t *transaction) since(key int64, given contract.Status) (now contract.Stat
 	late = Late{EndedAs: string(given.State)}
 	released := late
 	var message, settlement string
+	var decision pheelate.Decision
+	decided := late
 	t.each("SELECT key, status, changed_at FROM inbound WHERE payment_key > 0 AND payment_key = ?", []any{key}, func(r row) error {
 		return r.Scan(&late.InboundKey, &message, &late.ChangedAt)
 	})
@@ -199,13 +208,19 @@ func (t *transaction) since(key int64, given contract.Status) (now contract.Stat
 			return err
 		}
 		var known map[string]json.RawMessage
-		if readLenient([]byte(record), &known); known[contract.VarPayment] == nil { // it is no check of a hold
+		if readLenient([]byte(record), &known); known[pheelate.VarDecision] != nil {
+			decision, decided.ChangedAt = pheelate.DecisionIn([]byte(record)), at
+		} else if known[contract.VarPayment] == nil { // it is no check of a hold
 			settlement, late.InstanceKey, late.ChangedAt = record, instance, at
 		} else if after, changed := contract.AfterRelease(given, []byte(record)); changed {
 			given, released.Reason, released.InstanceKey, released.ChangedAt = after, after.Reason, instance, at
 		}
 		return nil
 	})
+	if after := decision.Apply(given); after.State != given.State {
+		given, released = after, decided
+		released.Reason = "an operator has decided that it is " + string(after.State)
+	}
 	if message == "" && settlement == "" {
 		return given, released, released.ChangedAt, charge
 	}

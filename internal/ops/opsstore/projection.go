@@ -127,10 +127,9 @@ func (p projection) variable(r *record.Record, instance int64, process string, e
 		if c.Note(e.Name, e.Value, r.Timestamp) {
 			p.Inbound[instance] = c
 		}
+	case ops.IsSettlementVariable(process, e.Name):
+		p.settlement(r, instance).Variables[e.Name] = e.Value
 	case ops.IsSettlement(process):
-		if ops.IsSettlementVariable(process, e.Name) {
-			p.settlement(r, instance).Variables[e.Name] = e.Value
-		}
 	case process == ops.ActionProcess:
 		if ops.IsActionVariable(e.Name) {
 			p.action(r, instance).Variables[e.Name] = e.Value

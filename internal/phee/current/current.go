@@ -30,7 +30,7 @@ func Status(ctx context.Context, engine Engine, tenant, transactionID string, vi
 	if !mayChange || p.Legs != nil {
 		return own, nil
 	}
-	now, err := late.Read(ctx, engine, tenant, transactionID, own.Status)
+	now, err := late.Read(ctx, engine, tenant, transactionID, view, own.Status)
 	if errors.Is(err, sdk.ErrNotFound) {
 		own.Status = cmp.Or(p.Resolved, own.Status)
 		return own, nil

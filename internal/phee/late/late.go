@@ -32,10 +32,13 @@ type Outcome struct {
 	Charge contract.Amount
 }
 
-// Read reads what became of a payment that a tenant had given up: a hold that it left may have been released, and a scheme may have said
-// afterwards that the payee was paid. sdk.ErrNotFound when neither happened.
-func Read(ctx context.Context, engine Engine, tenant, transactionID string, given contract.Status) (Outcome, error) {
+// Read reads what became of a payment that a tenant had given up: a hold that it left may have been released, an operator may have
+// decided it, and a scheme may have said afterwards that the payee was paid. sdk.ErrNotFound when nothing happened.
+func Read(ctx context.Context, engine Engine, tenant, transactionID string, view sdk.InstanceView, given contract.Status) (Outcome, error) {
 	released, none := afterRelease(ctx, engine, tenant, transactionID, given)
+	if errors.Is(none, sdk.ErrNotFound) {
+		released, none = afterDecision(ctx, engine, view, given)
+	}
 	if none == nil {
 		given = released.Status
 	} else if !errors.Is(none, sdk.ErrNotFound) {

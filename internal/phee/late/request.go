@@ -82,7 +82,7 @@ func attemptOf(ctx context.Context, engine Engine, tenant string, view sdk.Insta
 	if a.State != contract.Committed {
 		return a, nil
 	}
-	now, err := Read(ctx, engine, tenant, v.Body.ID, a.Status) // the scheme may have taken it back
+	now, err := Read(ctx, engine, tenant, v.Body.ID, view, a.Status) // the scheme may have taken it back
 	if errors.Is(err, sdk.ErrNotFound) {
 		return a, nil
 	}

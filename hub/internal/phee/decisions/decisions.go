@@ -1,5 +1,5 @@
 // Package decisions records an operator's decision about a payment without legs. A running flow gets it as a message, and one that has
-// ended gets it in its journal.
+// ended gets it in its journal. Without a journal, the decision is stored as an instance of its own.
 package decisions
 
 import (
@@ -22,12 +22,13 @@ import (
 
 // Wrap is a [payments.Wrapper].
 func Wrap(next payments.Decider, k *payments.Kinds) payments.Decider {
-	return decider{next: next, engine: k.Engine}
+	return decider{next: next, engine: k.Engine, store: k.Store}
 }
 
 type decider struct {
 	next   payments.Decider
 	engine action.Engine
+	store  *ops.Store // may be nil
 }
 
 func (k decider) Plan(ctx context.Context, t ops.Transfer, s payments.Subject, d payments.Decision) (contract.ActionDetails, error) {
@@ -36,6 +37,8 @@ func (k decider) Plan(ctx context.Context, t ops.Transfer, s payments.Subject, d
 		return k.next.Plan(ctx, t, s, d)
 	case d.Revise:
 		return contract.ActionDetails{}, payments.ErrNotRevisable
+	case s.IsForgotten:
+		return planForgotten(t, d)
 	}
 	return plan(t, s.View, s.Payment.Status(), d)
 }
@@ -46,6 +49,8 @@ func (k decider) Effect(ctx context.Context, a contract.OperatorAction, s paymen
 		return k.next.Effect(ctx, a, s)
 	case payments.IsRevision(a):
 		return action.Effect{}, payments.ErrNotRevisable
+	case lacksJournal(a, s):
+		return effectOnRecord(), nil
 	}
 	return effect(a, s.View), nil
 }
@@ -56,15 +61,18 @@ func (k decider) Record(ctx context.Context, a contract.OperatorAction, s paymen
 		return k.next.Record(ctx, a, s)
 	case payments.IsRevision(a):
 		return contract.ActionItem{}, payments.ErrNotRevisable
+	case lacksJournal(a, s):
+		return k.decideRecord(ctx, a, s)
 	case isAboutEndedFlow(a, s.View):
 		return k.decideEnded(ctx, a, s.View)
 	}
 	return k.publishDecision(ctx, a, a.Targets[0])
 }
 
+const onlyInDoubt = "only a payment that is IN_DOUBT needs a decision"
+
 // plan checks a decision. now is the payment's status by its own flow.
 func plan(t ops.Transfer, view sdk.InstanceView, now contract.Status, d payments.Decision) (details contract.ActionDetails, err error) {
-	const onlyInDoubt = "only a payment that is IN_DOUBT needs a decision"
 	details = contract.ActionDetails{Decision: d.Decision, Reference: d.Reference}
 	switch {
 	case d.Decision == contract.DecideResend:
@@ -79,11 +87,10 @@ func plan(t ops.Transfer, view sdk.InstanceView, now contract.Status, d payments
 	case now.State != contract.InDoubt:
 		return details, action.Conflict(onlyInDoubt, "the payment is %s", now.State)
 	case view.Ended && len(view.Journal) > 0:
-		if fact := observer.Of(view).Contradiction(d.Decision); fact != "" {
-			err = action.Conflict("make the accounts agree with it, then decide the other way", "the decision cannot be %s: %s", d.Decision, fact)
-		}
-		return details, err
-	case view.Ended:
+		return details, checkContradiction(observer.Of(view), d.Decision)
+	case view.Ended && !observer.Of(view).HoldOpen():
+		return details, checkWithoutJournal(observer.Of(view), d.Decision)
+	case view.Ended: // The check of its hold ends the doubt.
 		return details, action.Conflict("settle it in the account systems, using the idempotency keys of its movements",
 			"the payment stays in doubt: its flow has ended and cannot accept a decision")
 	case view.Stuck:
@@ -92,6 +99,13 @@ func plan(t ops.Transfer, view sdk.InstanceView, now contract.Status, d payments
 	}
 	details.Operation = cmp.Or(d.Operation, contract.Operation(now.Step))
 	return details, nil
+}
+
+func checkContradiction(p *observer.Payment, d contract.Decision) error {
+	if fact := p.Contradiction(d); fact != "" {
+		return action.Conflict("make the accounts agree with it, then decide the other way", "the decision cannot be %s: %s", d, fact)
+	}
+	return nil
 }
 
 // isAboutEndedFlow relies on the rule that only a decision about an ended payment names no operation.
@@ -141,12 +155,8 @@ func (k decider) decideEnded(
 		if err == nil {
 			err = current.Record(ctx, k.engine, view.Key)
 		}
-		ended := contract.EndedPayment{TransactionID: terms.TransactionID, Tenant: terms.Tenant, PayeeTenant: terms.PayeeTenant, CorrelationID: terms.CorrelationID}
 		if err == nil {
-			err = batch.RecordChange(ctx, k.engine, ended)
-		}
-		if err == nil {
-			err = callback.Again(ctx, k.engine, ended, contract.ChangeDecision)
+			err = k.announce(ctx, terms)
 		}
 		if err != nil {
 			return contract.ActionItem{}, err
@@ -158,6 +168,17 @@ func (k decider) decideEnded(
 		Variables: contract.OperatorMessage{Operator: decision},
 	}, decisionMemory)
 	return action.Succeeded("%s", endedEffect[a.Decision]), err
+}
+
+// announce lets a payment's batch and its caller know that its status may have changed.
+func (k decider) announce(ctx context.Context, t observer.Terms) error {
+	ended := contract.EndedPayment{
+		TransactionID: t.TransactionID, Tenant: t.Tenant, PayeeTenant: t.PayeeTenant, CorrelationID: t.CorrelationID,
+	}
+	if err := batch.RecordChange(ctx, k.engine, ended); err != nil {
+		return err
+	}
+	return callback.Again(ctx, k.engine, ended, contract.ChangeDecision)
 }
 
 // decisionTime is how long a decision is offered to a flow that asks its account system just then, and memory how long it is

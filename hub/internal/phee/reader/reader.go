@@ -39,7 +39,7 @@ func (r Reader) Read(ctx context.Context, s *intake.Service, key sdk.OnceKey, vi
 	}
 	endedAt := view.EndedAt
 	if view.Ended && (status.State == contract.Aborted || status.State == contract.InDoubt) {
-		now, err := late.Read(ctx, s.Engine, key.Tenant, key.Key, status)
+		now, err := late.Read(ctx, s.Engine, key.Tenant, key.Key, view, status)
 		switch {
 		case err == nil: // while that is in doubt it is not over
 			status, ended, since = now.Status, now.State.Final(), now.Since

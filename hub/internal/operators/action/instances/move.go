@@ -163,7 +163,8 @@ func tokenOf(events []ops.Event, named json.Number) (ops.Event, error) {
 
 // doubtful is the job type of the operation that a payment is in doubt about, empty if there is none.
 func (k *Kinds) doubtful(ctx context.Context, instance int64) string {
-	now, _, err := payments.LookupStatus(ctx, k.Engine, instance)
+	s, err := payments.LookUp(ctx, k.Engine, instance)
+	now := s.Payment.Status()
 	if err != nil || now.State != contract.InDoubt {
 		return ""
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/operators/action"
 	"github.com/payhub/payhub/internal/auth"
+	"github.com/payhub/payhub/internal/payment/journal"
 )
 
 // Decision is the request of [Kinds.Decide].
@@ -50,35 +51,30 @@ func (k *Kinds) planDecision(ctx context.Context, _ action.Caller, d Decision) (
 	if err != nil {
 		return plan, err
 	}
-	view, err := k.Engine.LookupInstance(ctx, t.InstanceKey)
+	subject, err := LookUp(ctx, k.Engine, t.InstanceKey)
 	if err != nil {
 		return plan, err
 	}
 	plan = action.Plan{Reason: d.Reason, Targets: []contract.ActionTarget{{TransactionID: t.TransactionID, Instance: t.InstanceKey}}}
 	plan.Approval = d.Revise
-	plan.Details, err = k.decider().Plan(ctx, t, subjectOf(view), d)
+	plan.Details, err = k.decider().Plan(ctx, t, subject, d)
 	return plan, err
 }
 
-// viewOf returns the instance that a decision is about. It is the zero value for a flow that gets the decision as a message, and whose
-// instance the action does not name or the engine no longer has.
-func (k *Kinds) viewOf(ctx context.Context, a contract.OperatorAction, t contract.ActionTarget) (sdk.InstanceView, error) {
+// subjectOf returns what a decision is about. It has no instance if the action is only a message for a flow.
+func (k *Kinds) subjectOf(ctx context.Context, a contract.OperatorAction, t contract.ActionTarget) (Subject, error) {
 	if a.Variables != nil || t.Instance == 0 {
-		return sdk.InstanceView{}, nil
+		return Subject{Payment: journal.Read(sdk.InstanceView{})}, nil
 	}
-	view, err := k.Engine.LookupInstance(ctx, t.Instance)
-	if action.IsGone(err) && a.Operation != "" {
-		return view, nil
-	}
-	return view, err
+	return LookUp(ctx, k.Engine, t.Instance)
 }
 
 func (k *Kinds) decisionEffect(ctx context.Context, a contract.OperatorAction) (action.Effect, error) {
-	view, err := k.viewOf(ctx, a, a.Targets[0])
+	subject, err := k.subjectOf(ctx, a, a.Targets[0])
 	if err != nil {
 		return action.Effect{}, err
 	}
-	return k.decider().Effect(ctx, a, subjectOf(view))
+	return k.decider().Effect(ctx, a, subject)
 }
 
 // hasIncident returns false if the store cannot tell, because a decision must be possible while the store is down.
@@ -93,9 +89,9 @@ func (k *Kinds) hasIncident(ctx context.Context, instance int64) bool {
 }
 
 func (k *Kinds) decide(ctx context.Context, a contract.OperatorAction, t contract.ActionTarget) (contract.ActionItem, error) {
-	view, err := k.viewOf(ctx, a, t)
+	subject, err := k.subjectOf(ctx, a, t)
 	if err != nil {
 		return contract.ActionItem{}, err
 	}
-	return k.decider().Record(ctx, a, subjectOf(view))
+	return k.decider().Record(ctx, a, subject)
 }

@@ -3,12 +3,9 @@ package payments
 import (
 	"context"
 
-	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/operators/action"
 	"github.com/payhub/payhub/internal/ops"
-	"github.com/payhub/payhub/internal/payment"
-	"github.com/payhub/payhub/internal/payment/journal"
 )
 
 // Decider has the three steps of an operator's decision about one payment.
@@ -23,14 +20,6 @@ type Decider interface {
 
 // Wrapper returns a Decider that decides some payments itself, and passes the others on to next.
 type Wrapper func(next Decider, k *Kinds) Decider
-
-// Subject is the instance that a decision is about, and the payment that it reads as.
-type Subject struct {
-	View    sdk.InstanceView
-	Payment *payment.Payment
-}
-
-func subjectOf(view sdk.InstanceView) Subject { return Subject{view, journal.Read(view)} }
 
 func (k *Kinds) decider() Decider {
 	if k.WrapDecider == nil {

@@ -6,10 +6,10 @@ import (
 	"strconv"
 
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/operators/action"
 	"github.com/payhub/payhub/hub/internal/orders/batch"
 	"github.com/payhub/payhub/internal/ops"
+	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
 )
 
@@ -38,13 +38,21 @@ func OfInstance(ctx context.Context, store *ops.Store, instance int64) (ops.Tran
 	return t, err
 }
 
-// LookupStatus returns the status of a payment, and its instance, as the engine knows them now.
-func LookupStatus(ctx context.Context, engine action.Engine, instance int64) (contract.Status, sdk.InstanceView, error) {
-	view, err := engine.LookupInstance(ctx, instance)
-	if err != nil {
-		return contract.Status{}, view, err
+// Subject is the instance of a listed payment, and the payment that it reads as.
+type Subject struct {
+	View    sdk.InstanceView
+	Payment *payment.Payment
+	// IsForgotten is true if only the operations store still has the payment. View is then the zero value.
+	IsForgotten bool
+}
+
+// LookUp reads the instance of a payment that the store lists. It is no error that the engine has forgotten it.
+func LookUp(ctx context.Context, engine action.Engine, instance int64) (s Subject, err error) {
+	if s.View, err = engine.LookupInstance(ctx, instance); action.IsGone(err) {
+		s.IsForgotten, err = true, nil
 	}
-	return journal.Read(view).Status(), view, nil
+	s.Payment = journal.Read(s.View)
+	return s, err
 }
 
 // FindBatch reads a batch of one of the caller's tenants from the engine, because the store may not have a new one yet.

@@ -188,16 +188,25 @@ func schemeRefundEffect(tenant string, part *contract.Amount) (action.Effect, er
 	return e, err
 }
 
+// rejectUnrefundable rejects a payment that has left the engine, unless its record proves where the money is.
+func rejectUnrefundable(t ops.Transfer) error {
+	if t.Payment.CheckAdjustable() == nil {
+		return nil
+	}
+	return action.Conflict("make a new payment", "the engine no longer has the payment, and its record is too little for a refund")
+}
+
 // refundable says why a payment cannot be refunded. The refund's flow checks it again.
 func (k *Kinds) refundable(ctx context.Context, t ops.Transfer, amount *contract.Amount) error {
 	if k.Refunds == nil {
 		return action.Unsupported("configure hub.tenants", "this hub has no tenants, so it cannot refund")
 	}
-	now, _, err := LookupStatus(ctx, k.Engine, t.InstanceKey)
-	if action.IsGone(err) && t.Payment != nil { // It has left the engine, and is refunded from the store's record.
-		now, err = t.Payment.Status(), nil
+	s, err := LookUp(ctx, k.Engine, t.InstanceKey)
+	now := s.Payment.Status()
+	if s.IsForgotten { // It is refunded from the store's record.
+		err = rejectUnrefundable(t)
 	}
-	if t.Late != nil {
+	if t.Late != nil || s.IsForgotten {
 		now.State = contract.State(t.State)
 	}
 	switch {
