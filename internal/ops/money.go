@@ -8,7 +8,6 @@ import (
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/payment"
-	"github.com/payhub/payhub/internal/payment/journal"
 )
 
 // The measures of money share the table tenant_volumes with the states. moneyCounted counts the payments that the other two include.
@@ -53,10 +52,7 @@ func (c counts) money(f *facts, row *storedPayment, sign int64) {
 	if row.state != string(contract.Committed) {
 		return
 	}
-	p := f.Payment
-	if p == nil {
-		p = journal.FromVariables([]byte(row.facts), true, contract.Status{State: contract.Committed})
-	}
+	p := f.committedPayment(row.facts)
 	minute := minuteOf(row.endedAt) / volumeMinutes * volumeMinutes
 	c[counted{minute: minute, measure: moneyCounted, part: partCount, viewers: viewers{tenant: noTenant}}] += sign
 	net := map[counted]int64{}

@@ -12,6 +12,7 @@ import (
 	"github.com/payhub/payhub/internal/payment/public"
 	"github.com/payhub/payhub/internal/phee/observer"
 	"github.com/payhub/payhub/internal/phee/rowfacts"
+	"github.com/payhub/payhub/internal/phee/translate"
 )
 
 // The facts of a request, and those of a payment without legs, are the root variables of its flow. The functions of this file handle
@@ -194,13 +195,21 @@ func (f *facts) addPayment(t *Transfer, known []byte) {
 		return
 	}
 	status := t.storedStatus()
-	p := journal.FromVariables(known, t.EndedAt > 0, status)
+	p := translate.FromVariables(known, t.EndedAt > 0, status)
 	p.Inferred.Providers, p.Inferred.PaidByOwnTask = f.References, f.OwnPayout
 	p.History.AcceptedAt = t.StartedAt
 	if status.State.Final() && t.EndedAt > 0 {
 		p.History.Final, p.History.ChangedAt = status.State, t.EndedAt
 	}
 	t.Payment = p
+}
+
+// committedPayment returns the payment of a COMMITTED row. known is the text of the facts.
+func (f *facts) committedPayment(known string) *payment.Payment {
+	if f.Payment != nil {
+		return f.Payment
+	}
+	return translate.FromVariables([]byte(known), true, contract.Status{State: contract.Committed})
 }
 
 // addResults shows the results as the flow has recorded them. The translated operations are corrected by the final status instead.

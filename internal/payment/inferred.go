@@ -1,10 +1,8 @@
 package payment
 
-import (
-	"github.com/payhub/payhub/flows/contract"
-)
+import "github.com/payhub/payhub/flows/contract"
 
-// A flow without legs moves the money itself. Package journal translates its payment into legs and operations, and adds an [Inferred].
+// A flow without legs moves the money itself. Package translate turns its payment into legs and operations, and adds an [Inferred].
 // This file has every result of the model that differs for such a payment, so that callers need no test of their own.
 
 // Inferred is what a flow without legs says about its payment, where that does not follow from legs and operations.

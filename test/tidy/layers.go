@@ -27,7 +27,7 @@ var belowHub = []string{
 }
 
 // observed is what reads the payments of flows without legs. The other packages of internal/phee are workers.
-var observed = []string{"internal/phee/current", "internal/phee/late", "internal/phee/observer"}
+var observed = []string{"internal/phee/current", "internal/phee/late", "internal/phee/observer", "internal/phee/translate"}
 
 // hubFolders are the folders of hub/internal, from the lowest to the highest.
 var hubFolders = []string{

@@ -8,7 +8,6 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/entry"
-	"github.com/payhub/payhub/internal/phee/observer"
 )
 
 // APIRequest is the namespace of the idempotency keys of requests to pay.
@@ -53,7 +52,7 @@ type order struct {
 }
 
 func openRequest(first order) *sdk.Journal {
-	j := observer.RequestJournal()
+	j := entry.RequestJournal()
 	j.Name, j.Variables = entryOrder, first
 	j.Rules.Watched = RequestResults()
 	return j
@@ -100,7 +99,7 @@ func ReadRequest(view sdk.InstanceView) *Request {
 		Original string `json:"originalTransactionId"`
 	}
 	_ = json.Unmarshal(view.Variables, &v) // a request to pay has none
-	r.Terms = readObserved(view).Terms
+	r.Terms = Read(view).Terms
 	r.Terms.CorrelationID, r.Terms.RefundOf = "", v.Original
 	if v.Original == "" {
 		r.Terms.Kind = payment.KindRequest

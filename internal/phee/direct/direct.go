@@ -11,6 +11,7 @@ import (
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/payment/entry"
 	"github.com/payhub/payhub/internal/phee/observer"
 )
 
@@ -59,7 +60,7 @@ func Read(variables string) (s Start, err error) {
 
 // reserved lists the variables by which a start could forge a result, skip a hook or pose as a refund.
 func reserved() []string {
-	return slices.Concat(observer.Terms{}.Journal().Rules.Protected, observer.RequestJournal().Rules.Protected,
+	return slices.Concat(observer.Terms{}.Journal().Rules.Protected, entry.RequestJournal().Rules.Protected,
 		[]string{contract.VarRefundOf, contract.VarRefundAccounts, contract.VarOriginal, contract.VarPaymentHooks})
 }
 

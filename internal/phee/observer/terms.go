@@ -14,6 +14,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/enginepb"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment/entry"
 )
 
 // Terms are who pays whom how much. They are the first entry of the journal. The JSON names are those of the start variables.
@@ -66,11 +67,8 @@ func (t Terms) FeeBearer() string {
 // quoted reports whether the accepted quote decides what the payer pays.
 func (t Terms) quoted() bool { return t.PayerCurrency != "" || t.FeesOnTop }
 
-// The names of the first entry of a journal.
-const (
-	entryTerms   = "payment"
-	entryRequest = "request"
-)
+// entryTerms is the name of the first entry of a journal.
+const entryTerms = "payment"
 
 // The variables in which a flow states why it rejected a payment.
 const (
@@ -88,7 +86,7 @@ func (t Terms) Journal() *sdk.Journal {
 		DetailedJobTypes: []string{contract.JobHold, contract.JobCredit, contract.JobBook, contract.JobRelease, contract.JobReverse, contract.JobStatus},
 		JobVariables:     []string{contract.VarRequest, contract.VarResult},
 		JobTargets:       steps[3:],
-		Constant:         constants(),
+		Constant:         entry.TermVariables(),
 	}
 	switch {
 	case t.Incoming:
@@ -107,25 +105,6 @@ func (t Terms) Journal() *sdk.Journal {
 		t.addDeclared(rules)
 	}
 	return &sdk.Journal{Name: entryTerms, Variables: t, Rules: rules}
-}
-
-// RequestJournal returns the journal of a request to pay or a refund. It only protects the terms of the transfer that follows.
-func RequestJournal() *sdk.Journal {
-	return &sdk.Journal{Name: entryRequest, Rules: &enginepb.JournalRules{
-		Constant: append(constants(), contract.VarOriginal, "paymentInstruction"),
-		Protected: []string{
-			contract.VarRequest, contract.VarConsent, contract.VarRefundCheck, contract.VarTransfer, contract.VarHold, contract.VarCredit, contract.VarBook,
-			contract.VarRelease,
-		},
-	}}
-}
-
-// constants are the variables that hold the terms. The amount comes first.
-func constants() []string {
-	return []string{
-		contract.VarAmount, contract.VarTransactionID, contract.VarTenant, contract.VarPayeeTenant, contract.VarPayer, contract.VarPayee,
-		contract.VarRefundOf, contract.VarRefundAccounts, "channelRequest", "gsmaChannelRequest",
-	}
 }
 
 // externalMoneyJobs are prefixes of the job types that move money and whose result only the flow can interpret: those of Mojaloop

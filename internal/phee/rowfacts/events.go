@@ -7,8 +7,8 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/payment"
-	"github.com/payhub/payhub/internal/payment/journal"
 	"github.com/payhub/payhub/internal/phee/observer"
+	"github.com/payhub/payhub/internal/phee/translate"
 )
 
 // NewStates yields the index of each entry that gives a payment a new state, with the payment as it is then. Call it before [Apply].
@@ -36,7 +36,7 @@ func NewStates(known map[string]json.RawMessage, entries []sdk.JournalEntry, sta
 			} else {
 				continue
 			}
-			p := journal.Translate(shown, status)
+			p := translate.Payment(shown, status)
 			p.History.AcceptedAt, p.History.ChangedAt = startedAt, e.At.UnixMilli()
 			if !yield(i, p) {
 				return

@@ -26,6 +26,7 @@ import (
 	"github.com/payhub/payhub/engine/gatewaypb"
 	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/entry"
 	"github.com/payhub/payhub/internal/payment/journal"
 )
 
@@ -116,7 +117,7 @@ func (c callingRail) Send(ctx context.Context, op rail.Operation) rail.Result {
 func (d *Driver) paymentOf(reference string) (*payment.Payment, int64) {
 	id, _, _ := strings.Cut(reference, ":")
 	_, view := d.find(id)
-	return journal.WithLegs(view), view.Key
+	return entry.WithLegs(view), view.Key
 }
 
 // find returns the instance that has a payment's id.

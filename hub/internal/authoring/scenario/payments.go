@@ -13,6 +13,7 @@ import (
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/hub/internal/records/refund"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/entry"
 	"github.com/payhub/payhub/internal/payment/journal"
 )
 
@@ -79,7 +80,7 @@ func (r *run) payments(ctx context.Context) (all []current) {
 // paymentAt returns no Payment unless the key's instance has legs.
 func (r *run) paymentAt(ctx context.Context, key sdk.OnceKey) current {
 	view, _ := r.client.Lookup(ctx, key) // It may have passed its retention, and a case that a timer starts has no instance of its own.
-	return current{Payment: journal.WithLegs(view), view: view}
+	return current{Payment: entry.WithLegs(view), view: view}
 }
 
 // started is what a case can expect of a payment that a flow has started.

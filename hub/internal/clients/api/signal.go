@@ -11,7 +11,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/internal/payment"
-	"github.com/payhub/payhub/internal/payment/journal"
+	"github.com/payhub/payhub/internal/payment/entry"
 )
 
 // A payer's consent and an operator's decision reach a payment with legs as signals in its journal. A flow without legs waits for a
@@ -31,7 +31,7 @@ func (a *API) confirmTransfer(r *http.Request, caller tenant.Tenant, accept bool
 		if err != nil && !errors.Is(err, sdk.ErrNotFound) {
 			return refuse(engineProblem(ctx, err, ""))
 		}
-		p := journal.WithLegs(view)
+		p := entry.WithLegs(view)
 		if p == nil {
 			return a.passConsent(r, caller, accept, a.transferAsked)
 		}
@@ -76,7 +76,7 @@ func aimAtLegs(ctx context.Context, a *API, action *contract.OperatorAction) *Pr
 	if err != nil {
 		return operatorProblem(ctx, err, "id")
 	}
-	p := journal.WithLegs(view)
+	p := entry.WithLegs(view)
 	if p == nil {
 		return nil
 	}

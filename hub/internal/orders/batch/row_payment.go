@@ -10,7 +10,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/payment"
-	"github.com/payhub/payhub/internal/payment/journal"
+	"github.com/payhub/payhub/internal/payment/entry"
 	"github.com/payhub/payhub/internal/phee/observer"
 	"github.com/payhub/payhub/internal/platform/fastjson"
 )
@@ -34,7 +34,7 @@ func rowOf(key sdk.OnceKey, view sdk.InstanceView) (rowPayment, error) {
 	if err != nil {
 		return rowPayment{}, fmt.Errorf("payment %s: its amount cannot be read: %w", key.Key, err)
 	}
-	p := journal.WithLegs(view)
+	p := entry.WithLegs(view)
 	if p == nil {
 		return rowWithoutLegs(view, v.Amount), nil
 	}
@@ -49,7 +49,7 @@ func rowOf(key sdk.OnceKey, view sdk.InstanceView) (rowPayment, error) {
 
 // waitsToBeSent reports whether the payment's flow can be cancelled with its batch. One without legs has no settlement to unwind it.
 func (r rowPayment) waitsToBeSent() bool {
-	p := journal.WithLegs(r.view)
+	p := entry.WithLegs(r.view)
 	if p == nil || r.view.Ended || p.MustComplete() {
 		return false
 	}

@@ -2,6 +2,7 @@
 package flowend
 
 import (
+	"encoding/json"
 	"sync"
 
 	"github.com/payhub/payhub/connectors/sdk"
@@ -51,10 +52,16 @@ func (t *Tracker) Follow(owner int64, e sdk.JournalEntry) *journal.Follower {
 // began under another leader. Its variables then give the status.
 func (*Tracker) StatusAtEnd(v *record.CreatedOnce, last sdk.JournalEntry, f *journal.Follower) (contract.Status, bool) {
 	switch {
-	case journal.EndsWithLegs(last):
+	case endsWithLegs(last):
 		return contract.Status{}, false
 	case f != nil && f.Payment().Terms.TransactionID == v.IdempotencyKey:
 		return f.Status(), true
 	}
 	return journal.StatusOfVariables(v.Variables.AppendJSON(nil)), true
+}
+
+// endsWithLegs reports whether an entry is the end of the flow of a payment with legs.
+func endsWithLegs(e sdk.JournalEntry) bool {
+	var flags struct{ Steps bool }
+	return e.Kind == record.JournalEnd && json.Unmarshal(e.Variables, &flags) == nil && flags.Steps
 }

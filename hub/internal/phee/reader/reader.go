@@ -14,6 +14,7 @@ import (
 	"github.com/payhub/payhub/internal/payment/journal"
 	"github.com/payhub/payhub/internal/phee/late"
 	"github.com/payhub/payhub/internal/phee/observer"
+	"github.com/payhub/payhub/internal/phee/translate"
 )
 
 // Reader wraps the reader of payments with legs.
@@ -57,7 +58,7 @@ func (r Reader) Read(ctx context.Context, s *intake.Service, key sdk.OnceKey, vi
 		endedAt = time.Time{}
 	}
 	return intake.Seen{
-		Payment: journal.Translate(paid, status), ID: key.Key, CallerKey: intake.NamesOf(view).Key, Status: status, Ended: ended,
+		Payment: translate.Payment(paid, status), ID: key.Key, CallerKey: intake.NamesOf(view).Key, Status: status, Ended: ended,
 		Since: since, EndedAt: endedAt, View: view,
 	}, nil
 }

@@ -17,8 +17,8 @@ import (
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/internal/rules/hooks"
-	"github.com/payhub/payhub/internal/payment/journal"
 	"github.com/payhub/payhub/internal/phee/observer"
+	"github.com/payhub/payhub/internal/phee/translate"
 )
 
 // Launcher wraps the launch of an [intake.Starter].
@@ -78,7 +78,7 @@ func (l *Launcher) attempt(r intake.Request, owner tenant.Tenant) intake.Request
 	ran, _ := l.ranWithLegs.Load(r.Once.ProcessID)
 	r.Single = r.Single && (ran == true || hasLegs(r.Once.ProcessID))
 	if owner.Scheme != tenant.SchemeMojaloop && r.PayerAccount+r.PayeeAccount != "" { // It refunds a payment without legs.
-		r.Terms.Legs = journal.RecordedLegs(termsOf(r, owner))
+		r.Terms.Legs = translate.RecordedLegs(termsOf(r, owner))
 	}
 	return r
 }

@@ -115,7 +115,7 @@ func (s *Service) FindOriginal(ctx context.Context, drawing payment.Terms) (*Boo
 
 // OfInstance returns the book of an instance's payment. Only one with legs has a book, so nothing is drawn on any other.
 func (s *Service) OfInstance(view sdk.InstanceView) (_ *Book, found bool) {
-	p := journal.WithLegs(view)
+	p := entry.WithLegs(view)
 	if p == nil {
 		return nil, false
 	}

@@ -1,4 +1,6 @@
-package journal
+// Package translate describes the payment of a flow without legs as a payment.Payment. Code that serves all payments reads them
+// through package journal, which calls this one.
+package translate
 
 import (
 	"cmp"
@@ -44,8 +46,8 @@ func principalLegs(t observer.Terms, amount contract.Amount, payerAccount, payee
 	}
 }
 
-// Translate describes the payment of a flow without legs by legs and operations. Its status stays the one that package observer infers.
-func Translate(r *observer.Payment, status contract.Status) *payment.Payment {
+// Payment describes the payment of a flow without legs by legs and operations. Its status stays the one that package observer infers.
+func Payment(r *observer.Payment, status contract.Status) *payment.Payment {
 	t := r.Terms
 	p := &payment.Payment{
 		Terms: translateTerms(t),
