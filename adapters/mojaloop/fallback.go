@@ -9,7 +9,7 @@ import (
 	"github.com/payhub/payhub/internal/payment"
 )
 
-// Fallback serves the transfers that the [Rail] passes on, which are those of flows without legs. Package phee implements it.
+// Fallback serves the transfers that the [Rail] passes on, which are those of flows without legs. Package dfsp implements it.
 type Fallback interface {
 	// Journal returns the journal of the flow that an offered transfer starts.
 	Journal(terms payment.Terms) *sdk.Journal

@@ -15,9 +15,9 @@ import (
 
 	"github.com/payhub/payhub/adapters/ams"
 	adapter "github.com/payhub/payhub/adapters/mojaloop"
-	mojaloopphee "github.com/payhub/payhub/adapters/mojaloop/phee"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/phee"
+	"github.com/payhub/payhub/internal/phee/dfsp"
 	"github.com/payhub/payhub/internal/phee/mojaloop"
 	"github.com/payhub/payhub/internal/phee/scheme"
 	"github.com/payhub/payhub/internal/sim/simhub"
@@ -49,7 +49,7 @@ func (f *fspiop) prepare(s *stage, p *phee.Parts) {
 	for tenant, phone := range map[string]string{green: payerPhone, blue: payeePhone} {
 		participant, err := adapter.NewParticipant(adapter.Options{
 			Tenant: tenant, Hub: switchServer.URL, Secret: bytes.Repeat([]byte(tenant[:1]), 32), Flows: adapter.Flows{Party: "-", Quote: "-", Transfer: "-"},
-			Fallback: mojaloopphee.Fallback{},
+			Fallback: dfsp.Fallback{},
 		})
 		if err != nil {
 			s.t.Fatal(err)

@@ -11,12 +11,12 @@ import (
 	"sync"
 
 	"github.com/payhub/payhub/adapters/mojaloop"
-	mojaloopphee "github.com/payhub/payhub/adapters/mojaloop/phee"
 	"github.com/payhub/payhub/connectors/gsma"
 	"github.com/payhub/payhub/connectors/mpesa"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/connectors/sdktest"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/phee/dfsp"
 	pheegsma "github.com/payhub/payhub/internal/phee/gsma"
 	pheempesa "github.com/payhub/payhub/internal/phee/mpesa"
 )
@@ -33,13 +33,13 @@ func mojaloopTransfer() connector {
 		Start: start(contract.JobTransferPrepare, func(s sdktest.Setup) []sdk.Handler {
 			p, err := mojaloop.NewParticipant(mojaloop.Options{
 				Tenant: "green", Hub: s.Target.URL(), Secret: []byte(strings.Repeat("s", 32)), Timeout: s.CallTimeout,
-				Fallback: mojaloopphee.Fallback{},
+				Fallback: dfsp.Fallback{},
 				OAuth:    mojaloop.OAuth{TokenURL: s.Target.URL() + "/token", ClientID: "green", ClientSecret: s.Secrets["HUB"]},
 			})
 			if err != nil {
 				panic(err)
 			}
-			return mojaloopphee.Handlers(mojaloop.Participants{"green": p}, nil)
+			return dfsp.Handlers(mojaloop.Participants{"green": p}, nil)
 		}),
 		Target: target(sdktest.API{
 			Send: func(r *http.Request, body []byte) (string, bool) {

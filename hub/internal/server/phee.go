@@ -8,7 +8,6 @@ import (
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/mojaloop"
-	mojaloopphee "github.com/payhub/payhub/adapters/mojaloop/phee"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/internal/config/netconf"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
@@ -30,6 +29,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/server/telemetry"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment/admitted"
+	"github.com/payhub/payhub/internal/phee/dfsp"
 	"github.com/payhub/payhub/internal/phee/jobs"
 	"github.com/payhub/payhub/internal/phee/observer"
 	"github.com/payhub/payhub/internal/platform/periodic"
@@ -83,8 +83,8 @@ func openPhee(h *Host, tenants []tenant.Tenant) (Scheme, error) {
 
 // The Mojaloop adapter has further jobs for flows without legs, and leaves their transfers to a fallback.
 var (
-	schemeHandlers = mojaloopphee.Handlers
-	schemeFallback = mojaloopphee.Fallback{}
+	schemeHandlers = dfsp.Handlers
+	schemeFallback = dfsp.Fallback{}
 )
 
 // schemeServer serves the switch's requests to a tenant.

@@ -6,12 +6,12 @@ import (
 
 	"github.com/payhub/payhub/adapters/ams"
 	adapter "github.com/payhub/payhub/adapters/mojaloop"
-	mojaloopphee "github.com/payhub/payhub/adapters/mojaloop/phee"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/clients/api"
 	"github.com/payhub/payhub/hub/internal/records/restored"
 	"github.com/payhub/payhub/internal/phee"
+	"github.com/payhub/payhub/internal/phee/dfsp"
 	"github.com/payhub/payhub/internal/phee/jobs"
 	"github.com/payhub/payhub/internal/phee/mojaloop"
 	"github.com/payhub/payhub/internal/phee/scheme"
@@ -43,7 +43,7 @@ func (w *Workers) Published(
 	switch {
 	case len(participants) > 0:
 		parts.Scheme = scheme.Confirming{Scheme: scheme.New(participants, w.Engine, time.Now), Log: w.Engine}
-		parts.Outcome = mojaloopphee.NewOutcomes(participants, w.Engine, api.TransferAPIs()...).Query
+		parts.Outcome = dfsp.NewOutcomes(participants, w.Engine, api.TransferAPIs()...).Query
 	case isDev:
 		parts.Scheme = switchsim.New(parts.Inbound, directory(parts.Tenants, systems))
 	}

@@ -6,12 +6,12 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/adapters/mojaloop"
-	mojaloopphee "github.com/payhub/payhub/adapters/mojaloop/phee"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/clients/api"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/records/restored"
+	"github.com/payhub/payhub/internal/phee/dfsp"
 	"github.com/payhub/payhub/internal/phee/gsma"
 	"github.com/payhub/payhub/internal/phee/jobs"
 	"github.com/payhub/payhub/internal/phee/reaper"
@@ -68,7 +68,7 @@ func (w *Workers) fenced(systems jobs.Systems) jobs.Systems {
 		}
 		participants[id] = p
 	}
-	outcomes := mojaloopphee.NewOutcomes(participants, client, api.TransferAPIs()...)
+	outcomes := dfsp.NewOutcomes(participants, client, api.TransferAPIs()...)
 	systems = watch.RejectReusedKeys(systems, client, w.Settings.Engine.Idempotency.Retention, time.Now, api.TransferAPIs()...)
 	systems = jobs.WithinTerms(systems, client, api.TransferAPIs()...)
 	systems = watch.AwaitRecovery(systems, restored.NewBarrier(client).Check)

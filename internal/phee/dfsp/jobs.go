@@ -1,6 +1,6 @@
-// Package phee is the part of the Mojaloop adapter for flows without legs, which send, receive and convert by their own jobs. Only stored
+// Package dfsp is the part of the Mojaloop adapter for flows without legs, which send, receive and convert by their own jobs. Only stored
 // payments and copies of the retired flows still have these jobs.
-package phee
+package dfsp
 
 import (
 	"context"

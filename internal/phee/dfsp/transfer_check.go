@@ -1,4 +1,4 @@
-package phee
+package dfsp
 
 import (
 	"context"
