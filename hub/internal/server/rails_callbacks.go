@@ -7,6 +7,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/execution/places"
 	"github.com/payhub/payhub/hub/internal/orders/inbox"
+	"github.com/payhub/payhub/internal/payment/journal"
 	"github.com/payhub/payhub/internal/platform/failure"
 	"github.com/payhub/payhub/internal/platform/signingkey"
 )
@@ -28,6 +29,7 @@ func railCallbacks(h *Host, peers []inbox.Peer) (*places.Callbacks, error) {
 	}
 	rails, err := h.rails()
 	return &places.Callbacks{
+		Read:   journal.Read,
 		Engine: h.Client, APIs: api.TransferAPIs(), Rails: rails, Addresses: addresses, Now: time.Now, Log: h.log,
 	}, err
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/execution/places"
 	"github.com/payhub/payhub/hub/internal/execution/receipts"
 	"github.com/payhub/payhub/hub/internal/orders/safeguards"
+	"github.com/payhub/payhub/internal/payment/journal"
 	"github.com/payhub/payhub/internal/platform/periodic"
 	"github.com/payhub/payhub/internal/platform/retry"
 )
@@ -51,7 +52,7 @@ func startRailJobs(h *Host, c *places.Configured, intake places.Intake) {
 // newValidator returns the check of incoming payments against the account systems of this node.
 func newValidator(h *Host) places.Validator {
 	return places.Validator{
-		Collections: places.Collections{Engine: h.Client},
+		Collections: places.Collections{Engine: h.Client, Read: journal.Read},
 		Internal:    safeguards.AccountsOf(h.Hub.Tenants).IsInternal,
 		System: func(tenant string) (ams.System, error) {
 			if !h.HasRole("connectors") {

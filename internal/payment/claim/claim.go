@@ -18,7 +18,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/internal/payment"
-	"github.com/payhub/payhub/internal/payment/journal"
+	"github.com/payhub/payhub/internal/payment/entry"
 )
 
 // apiReceipts is the namespace of the references of money that has come in.
@@ -188,7 +188,7 @@ func list(ctx context.Context, engine Engine, key sdk.OnceKey) ([]int64, error) 
 	return engine.BindShared(ctx, key, last.Key)
 }
 
-// read leaves out the payments that have expired.
+// read leaves out the payments that have expired. Only the executor binds these keys, so each journal opens with terms.
 func read(ctx context.Context, engine Engine, instances []int64) (payments []*payment.Payment, err error) {
 	for _, instance := range instances {
 		view, err := engine.LookupInstance(ctx, instance)
@@ -196,7 +196,7 @@ func read(ctx context.Context, engine Engine, instances []int64) (payments []*pa
 			return nil, err
 		}
 		if len(view.Journal) > 0 {
-			payments = append(payments, journal.Read(view))
+			payments = append(payments, entry.Fold(view.Journal))
 		}
 	}
 	return payments, nil

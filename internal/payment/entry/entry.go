@@ -31,8 +31,13 @@ func WithLegs(view sdk.InstanceView) *payment.Payment {
 	if len(view.Journal) == 0 || !Convert(view.Journal[0]).Opens() {
 		return nil
 	}
+	return Fold(view.Journal)
+}
+
+// Fold applies the entries of a journal that opens with [payment.Terms].
+func Fold(entries []sdk.JournalEntry) *payment.Payment {
 	p := &payment.Payment{}
-	for _, e := range view.Journal {
+	for _, e := range entries {
 		p.Apply(Convert(e))
 	}
 	return p

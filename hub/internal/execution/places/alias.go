@@ -13,12 +13,12 @@ import (
 	"github.com/payhub/payhub/hub/internal/execution/executor"
 	"github.com/payhub/payhub/hub/internal/records/restored"
 	"github.com/payhub/payhub/internal/payment"
-	"github.com/payhub/payhub/internal/payment/journal"
 )
 
 // Collections finds the collection whose money a provider reports as an incoming payment too.
 type Collections struct {
 	Engine Engine
+	Read   Reader
 }
 
 // FormerAlias is the key by which a recovered collection is found under the instance that it had before a restore.
@@ -76,7 +76,7 @@ func (c Collections) find(ctx context.Context, at payment.Place, in rail.Incomin
 }
 
 func (c Collections) match(view sdk.InstanceView, at payment.Place, in rail.Incoming) collection {
-	p := journal.Read(view)
+	p := c.Read(view)
 	if p.Terms.Received != "" {
 		return collection{}
 	}

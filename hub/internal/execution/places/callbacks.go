@@ -18,7 +18,6 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/execution/executor"
 	"github.com/payhub/payhub/internal/payment"
-	"github.com/payhub/payhub/internal/payment/journal"
 	"github.com/payhub/payhub/internal/platform/httpguard"
 	"github.com/payhub/payhub/internal/platform/rejection"
 )
@@ -54,6 +53,9 @@ type Engine interface {
 	AppendJournal(ctx context.Context, entry sdk.Append) (variables []byte, appended bool, err error)
 }
 
+// Reader returns the payment of any instance. It is journal.Read, whose dependencies this package must not have.
+type Reader func(sdk.InstanceView) *payment.Payment
+
 // Archive reads the operations store; *archive.Archive is one.
 type Archive interface {
 	Named(ctx context.Context, reference string) ([]*payment.Payment, error)
@@ -63,6 +65,7 @@ type Archive interface {
 // Callbacks turns a callback into a signal, which makes the executor query the rail. Only a rail.CallbackReader sees the body.
 type Callbacks struct {
 	Engine Engine
+	Read   Reader
 	// Receive stores a message in the inbox, which looks for its payment under the idempotency namespaces in APIs.
 	Receive   func(ctx context.Context, in contract.Inbound) (contract.Receipt, error)
 	APIs      []string
@@ -166,7 +169,7 @@ func (c Callbacks) isAddressed(t payment.Terms, call callback) bool {
 
 // apply gives a callback to a payment. It returns errNoOperation if the callback is not for one of that payment's operations.
 func (c Callbacks) apply(ctx context.Context, view sdk.InstanceView, call callback) error {
-	p := journal.Read(view)
+	p := c.Read(view)
 	if !c.isAddressed(p.Terms, call) {
 		return errNoOperation
 	}
@@ -228,7 +231,7 @@ func (c Callbacks) signal(ctx context.Context, owner int64, p *payment.Payment, 
 	if p.Flow.Ended || p.History.Final == "" { // The settlement or a task reads the signal.
 		return nil
 	}
-	return EndOverturnedFlow(ctx, c.Engine, owner)
+	return EndOverturnedFlow(ctx, c.Engine, c.Read, owner)
 }
 
 const channelRail = "rail"

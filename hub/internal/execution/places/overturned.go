@@ -8,7 +8,6 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/internal/payment"
-	"github.com/payhub/payhub/internal/payment/journal"
 )
 
 // FlowCanceller is the part of [sdk.Client] that EndOverturnedFlow needs.
@@ -19,12 +18,12 @@ type FlowCanceller interface {
 
 // EndOverturnedFlow cancels the instance of a final payment whose outcome a rail or an operator has contradicted, which starts its
 // settlement. It is idempotent.
-func EndOverturnedFlow(ctx context.Context, engine FlowCanceller, instance int64) error {
+func EndOverturnedFlow(ctx context.Context, engine FlowCanceller, read Reader, instance int64) error {
 	view, err := engine.LookupInstance(ctx, instance)
 	if err != nil {
 		return err
 	}
-	if !payment.IsOverturned(journal.Read(view)) {
+	if !payment.IsOverturned(read(view)) {
 		return nil
 	}
 	if err := engine.Cancel(ctx, instance); status.Code(err) != codes.NotFound { // It may have ended by itself.

@@ -19,7 +19,6 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/execution/executor"
 	"github.com/payhub/payhub/internal/payment"
-	"github.com/payhub/payhub/internal/payment/journal"
 )
 
 // ResultsPath begins the path to which an adapter pushes results. The tenant's id and the rail's follow.
@@ -96,7 +95,7 @@ func (c pushes) applyIf(ctx context.Context, on *Configured, push rail.Push, tak
 	if err != nil {
 		return 0, err
 	}
-	p := journal.Read(view)
+	p := c.Read(view)
 	o := p.AdmittedOperation(reference)
 	if o == nil || p.PlaceOf(o) != on.Place {
 		return 0, errNoOperation

@@ -7,6 +7,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/execution/places"
 	"github.com/payhub/payhub/internal/payment/claim"
 	"github.com/payhub/payhub/internal/payment/entry"
+	"github.com/payhub/payhub/internal/payment/journal"
 )
 
 // FindRival returns the id of a payment that has credited the money of a statement row under its receipt or a further reference, or "".
@@ -15,7 +16,7 @@ import (
 // row's further references here.
 func (r Receipt) FindRival(ctx context.Context, row rail.Incoming, mentions []string) (string, error) {
 	references := append([]string{r.Reference}, mentions...)
-	collection, _, err := places.Collections{Engine: r.On.Engine}.Find(ctx, r.On.Place, row)
+	collection, _, err := places.Collections{Engine: r.On.Engine, Read: journal.Read}.Find(ctx, r.On.Place, row)
 	if err != nil {
 		return "", err
 	}

@@ -102,6 +102,7 @@ func newWorld(t *testing.T) *world {
 	on := &places.Configured{Rail: portal{}, Place: payment.Place{Tenant: "green", Rail: "acme"}, Engine: client, Now: now}
 	on.Gate, w.follower = gate.New(1, now, nil), &follower{Queue: newQueue(on, nil), id: payroll}
 	w.callbacks = &places.Callbacks{
+		Read:   journal.Read,
 		Engine: client, APIs: []string{journal.APITransfer}, Archive: emptyArchive{}, Report: w.storeReturn,
 	}
 	w.callbacks.Receive = func(_ context.Context, m contract.Inbound) (contract.Receipt, error) {

@@ -131,7 +131,7 @@ func (s *Service) receive(ctx context.Context, on *places.Configured, report Rep
 	if report.Account != nil {
 		in := rail.Incoming{ProviderReference: report.ProviderReference, Payer: report.Payer, Account: *report.Account, Amount: amount}
 		in.Unverified = report.unverified
-		collection, err := places.Collections{Engine: on.Engine}.Claim(ctx, on.Place, in, key)
+		collection, err := places.Collections{Engine: on.Engine, Read: journal.Read}.Claim(ctx, on.Place, in, key)
 		if err != nil || collection != "" {
 			return Accepted{Key: sdk.OnceKey{Tenant: key.Tenant, Key: collection}}, err
 		}

@@ -65,7 +65,7 @@ func (s Service) BookWaitingReturns(box *inbox.Inbox, callbacks places.Callbacks
 		err := s.Archive.EachWithRunningFlow(ctx, func(p *payment.Payment, instance int64) {
 			failure = cmp.Or(failure, callbacks.Requery(ctx, instance, p))
 			if payment.IsOverturned(p) {
-				failure = cmp.Or(failure, places.EndOverturnedFlow(ctx, s.Engine, instance))
+				failure = cmp.Or(failure, places.EndOverturnedFlow(ctx, s.Engine, journal.Read, instance))
 			}
 			if payment.UnbookedReturn(p) != nil {
 				failure = cmp.Or(failure, service.BookBesideFlow(ctx, p))

@@ -9,6 +9,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/execution/places"
 	"github.com/payhub/payhub/hub/internal/operators/action"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/journal"
 )
 
 // IsRevision reports whether a decision overturns the outcome of a final payment. From is then the state of that payment.
@@ -62,7 +63,7 @@ func (k *Kinds) revise(ctx context.Context, a contract.OperatorAction, s Subject
 	name := payment.SignalDecision + a.ID
 	recorded := action.Succeeded("the decision %s is in the payment's journal", a.Decision).Stating(contract.Fact{Code: "decision-recorded"})
 	if slices.ContainsFunc(view.Journal, func(e sdk.JournalEntry) bool { return e.Name == name }) { // An earlier delivery appended it.
-		return recorded, places.EndOverturnedFlow(ctx, k.Engine, view.Key)
+		return recorded, places.EndOverturnedFlow(ctx, k.Engine, journal.Read, view.Key)
 	}
 	o, err := revised(p, a.Decision, a.Operation)
 	if err != nil || !a.Approval {
@@ -76,5 +77,5 @@ func (k *Kinds) revise(ctx context.Context, a contract.OperatorAction, s Subject
 	if err != nil {
 		return recorded, err
 	}
-	return recorded, places.EndOverturnedFlow(ctx, k.Engine, view.Key)
+	return recorded, places.EndOverturnedFlow(ctx, k.Engine, journal.Read, view.Key)
 }
