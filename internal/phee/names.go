@@ -6,6 +6,7 @@ import (
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows/contract"
 	pheeams "github.com/payhub/payhub/internal/phee/ams"
 	pheegsma "github.com/payhub/payhub/internal/phee/gsma"
 	"github.com/payhub/payhub/internal/phee/mock"
@@ -53,6 +54,14 @@ func Messages() []string {
 		pheegsma.MessageAccountStatus, pheegsma.MessageTransferResponse, mock.MessageTransferResponse, pheeams.MessageAccountLookup,
 		mpesa.MessageTransactionRequest, MessageOperator,
 	}
+}
+
+// CorrelationKeyOf returns the variable whose value is the key of one of [Messages].
+func CorrelationKeyOf(message string) string {
+	if message == mojaloop.MessageQuoteCallback || message == mojaloop.MessageQuoteError {
+		return contract.VarQuoteID
+	}
+	return contract.VarTransactionID
 }
 
 // MessageOperator is how an operator lets a flow go on that waits for one; its key is transactionId. operatorManualOverride=true ends

@@ -75,5 +75,8 @@ func (t Terms) withCurrentTable() Terms {
 	return t
 }
 
-// Declares reports whether the status of a new payment can account for the jobs of a type.
-func (t Terms) Declares(jobType string) bool { return t.withCurrentTable().isKnown(jobType) }
+// Declares reports whether the status of a new payment can account for the jobs of a type. The hub's own workers for Payment Hub EE's
+// money jobs report their steps themselves.
+func (t Terms) Declares(jobType string) bool {
+	return t.withCurrentTable().isKnown(jobType) || !t.Declared.Connectors && isExternalMoneyJob(jobType)
+}

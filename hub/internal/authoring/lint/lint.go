@@ -47,9 +47,7 @@ func All(ctx context.Context, resources []sdk.Resource, dfsp string, now time.Ti
 	for i := 0; i < len(resources) && ctx.Err() == nil; i++ {
 		files = append(files, One(resources[i], dfsp, now))
 	}
-	for i, warnings := range moneytask.WithoutLegs(resources[:len(files)]) {
-		files[i].Warnings = append(files[i].Warnings, warnings...)
-	}
+	lintMoneyJobs(files, resources[:len(files)])
 	lintMoneyTasks(files)
 	return files
 }

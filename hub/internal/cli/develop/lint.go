@@ -16,6 +16,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/cli/flowtest"
 	"github.com/payhub/payhub/hub/internal/cli/kit"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
+	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/internal/rules/hooks"
 )
 
@@ -55,7 +56,7 @@ func LintCommand(a *kit.App) *cobra.Command {
 	}
 	c.Flags().StringVar(&dfsp, "dfsp", "", "tenant that replaces the placeholder "+PlaceholderDFSP)
 	c.Flags().StringVar(&use, "as", "", "reject decisions that would fail as a hook, route or reference")
-	c.Flags().StringVar(&settings, "settings", "", "the hub's payhub.yaml, against which grants, attributes and pins are checked")
+	c.Flags().StringVar(&settings, "settings", "", "the hub's payhub.yaml, against which grants, attributes, pins and jobs are checked")
 	return c
 }
 
@@ -76,7 +77,7 @@ func printFindings(w io.Writer, f lint.File) {
 }
 
 // CheckSettings adds a warning for each grant and each attribute of an account that a model names, and that a settings file lacks.
-// It also warns of what escapes the pins in that file.
+// It also warns of what escapes the pins in that file, and of the jobs that it must declare.
 func CheckSettings(files []lint.File, settings string) error {
 	loaded, err := flowtest.LoadSettings(settings)
 	if err != nil {
@@ -114,6 +115,18 @@ func CheckSettings(files []lint.File, settings string) error {
 	lint.CheckFixedGrants(files, fixed)
 	lint.CheckAttributes(files, tenants)
 	lint.CheckPins(files, pinned)
+	directory, err := tenant.New(loaded.Hub.Tenants...)
+	if err != nil {
+		return kit.Failed("lint", "--settings: "+err.Error(), "")
+	}
+	lint.CheckJobs(files, func(process, jobType string) (ids []string) {
+		for _, b := range intake.PaymentBinders(directory, process) {
+			if !b.Tenant.Declares(b.Tenant.ID, jobType) && !slices.Contains(ids, b.Tenant.ID) {
+				ids = append(ids, b.Tenant.ID)
+			}
+		}
+		return ids
+	})
 	return nil
 }
 

@@ -70,6 +70,11 @@ func (s Settings) Declarations() (all []observer.Declaration) {
 	return all
 }
 
+// Declares reports whether the hub knows what the jobs of a type do in a tenant's payments.
+func (s Settings) Declares(tenant, jobType string) bool {
+	return observer.Terms{Tenant: tenant, Declared: &observer.Declared{Jobs: s.Declarations(), Connectors: s.PaymentHubEE.Enabled}}.Declares(jobType)
+}
+
 // Dialect returns the forms of Payment Hub EE, without a time zone.
 func (p PaymentHubEE) Dialect() *dialect.Settings {
 	validators := map[string]string{}
@@ -90,15 +95,15 @@ func (s Settings) Validate(reject func(format string, args ...any)) {
 	if s.MPESA.Limits.HasNegative() {
 		reject("it has a negative number in mpesa.limits: 0 is no limit")
 	}
-	declared := map[string]bool{}
+	declared := map[string]observer.Declaration{}
 	for _, d := range s.Declarations() {
 		if err := d.Check(); err != nil {
 			reject("the declaration of %q in jobs is invalid: %v", d.Type, err)
 		}
-		if declared[d.Type] {
-			reject("it has %q twice in jobs", d.Type)
+		if earlier, isRepeated := declared[d.Type]; isRepeated && !d.IsAlternativeTo(earlier) {
+			reject("it has %q twice in jobs, and the two differ in more than done and rejected", d.Type)
 		}
-		declared[d.Type] = true
+		declared[d.Type] = d
 	}
 	own := s.PaymentHubEE
 	if !own.Enabled && (own.NotifySuccess || own.NotifyFailure || own.Timer != 0 || len(own.Validators) > 0) {
