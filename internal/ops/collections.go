@@ -13,7 +13,7 @@ const collectionName = "\x1fcollection"
 func (f *facts) collectionNames() []string {
 	p := f.Payment
 	isOnRail := p != nil && p.Terms.Kind == payment.KindCollection && p.Terms.Entrance == contract.EntranceChannel
-	if isOnRail || f.Labels.Collection {
+	if isOnRail || f.Labels.Collection || f.Imported != nil { // An imported payment may have been either.
 		return []string{collectionName}
 	}
 	return nil

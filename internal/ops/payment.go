@@ -71,6 +71,7 @@ type facts struct {
 	Labels        labels                     `json:"-"`
 	HookFee       contract.HookFee           `json:"hookFee"`
 	OwnPayout     bool                       `json:"$ownPayout"`
+	Imported      *payment.OriginalTimes     `json:"$imported"`
 	// Payment is set for a payment with legs. The other fields are then derived from it.
 	Payment *payment.Payment `json:"$payment"`
 }

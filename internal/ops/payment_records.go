@@ -62,7 +62,7 @@ func (p PaymentRecords) visit(ctx context.Context, tenant, sort string, c condit
 		OR EXISTS (SELECT 1 FROM payment_names AS n WHERE n.name = ? AND n.instance_key = payments.instance_key))`,
 		tenant, tenant, legTenantName+tenant)
 	return eachPage(ctx, p.store, recordList, c, sort, func(r *PaymentRecord) error {
-		if r.Request {
+		if r.Request || r.Imported {
 			return nil
 		}
 		return visit(r)
@@ -140,7 +140,7 @@ func (p PaymentRecords) Named(ctx context.Context, names []string, visit func(*P
 		return recordList.scan(r, &found[len(found)-1])
 	})
 	for i := range found {
-		if err == nil && !found[i].Request {
+		if err == nil && !found[i].Request && !found[i].Imported {
 			err = visit(&found[i])
 		}
 	}

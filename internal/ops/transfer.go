@@ -33,14 +33,13 @@ type Transfer struct {
 	Details TransferDetails `json:"details"`
 	// Payment is the payment as package journal reads it, and nil for a request. Its terms lack the callback token.
 	Payment *payment.Payment `json:"-"`
+	// Imported is true if another system has made the payment, so that the hub's books have nothing of it.
+	Imported bool `json:"-"`
 }
 
 // HasJournal reports whether Payment is the fold of its journal. EndedAt is then when it became final. Otherwise the store has only some
 // variables, so the engine knows more of the terms and of the history.
 func (t *Transfer) HasJournal() bool { return t.Payment != nil && t.Payment.History.Length > 0 }
-
-// IsImported reports whether the payment is one of Payment Hub EE's. It has no instance, and no row in the store.
-func (t *Transfer) IsImported() bool { return t.InstanceKey == 0 }
 
 // TransferDetails is what is known of a payment beside its head line.
 type TransferDetails struct {

@@ -75,7 +75,10 @@ func (t *transaction) writeVariables(key int64, before *storedPayment, change *P
 	f, endedAt := readFacts(text), max(before.endedAt, change.EndedAt)
 	old := readFacts([]byte(before.facts))
 	named := before.nameRows(&old)
-	if kind == kindRequest && original.CreatedAt != 0 {
+	if f.Imported != nil {
+		original = *f.Imported
+	}
+	if (kind == kindRequest || f.Imported != nil) && original.CreatedAt != 0 {
 		moveStart(t, key, before, original.CreatedAt)
 		endedAt = min(endedAt, cmp.Or(original.CompletedAt, endedAt))
 	}
@@ -201,7 +204,7 @@ func (f *facts) addPayment(t *Transfer, known []byte) {
 	if status.State.Final() && t.EndedAt > 0 {
 		p.History.Final, p.History.ChangedAt = status.State, t.EndedAt
 	}
-	t.Payment = p
+	t.Payment, t.Imported = p, f.Imported != nil
 }
 
 // committedPayment returns the payment of a COMMITTED row. known is the text of the facts.
@@ -247,7 +250,7 @@ func (f *facts) summarize(t *Transfer) *TransferSummary {
 	}
 	s := &TransferSummary{
 		Kind: string(kindByVariables(t, f)), PayerName: f.PayerLookup.Name, PayeeName: f.PayeeLookup.Name,
-		Receipt: f.References[mpesaReceipt], ReasonCode: t.Details.Code,
+		Receipt: cmp.Or(f.References[mpesaReceipt], f.References[rowfacts.ImportedReceipt]), ReasonCode: t.Details.Code,
 	}
 	if t.State == string(contract.InDoubt) {
 		s.ReasonCode = doubtUnknown

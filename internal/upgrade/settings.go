@@ -8,7 +8,7 @@ import (
 // RetiredSetting is a key that an earlier release had. A file, a variable or stored settings may still give it the value that is now
 // the only behaviour.
 type RetiredSetting struct {
-	// Value is empty if the accepted one depends on other settings, and the loader compares it.
+	// Value is empty if any value is accepted, or if the loader compares it with other settings.
 	Key, Value string
 	// Otherwise tells a site with any other value what to change.
 	Otherwise string
@@ -44,6 +44,7 @@ var RetiredTenantSettings = []RetiredSetting{
 	{"checks.authorizedStarts", "true", "hub.transfer.start needs a grant, a checked refund or a payer's consent. " + grant},
 	{"checks.recordedConsent", "true", "only a consent that the hub has recorded counts. " + grant},
 	{"checks.ledgerRestarts", "true", "payments wait after a restart of the ledger's database until its books are verified. Remove the key"},
+	{Key: "importedPayments"},
 	{"partialRefunds", "true", "a payment can have several refunds, up to its amount. Remove the key"},
 	{"reconciliation.compareSuspense", "true", "a reconciliation compares each suspense account with its open items. Remove the key"},
 	{"mojaloop.ownCustomersFirst", "true", "a payee without an institution is first looked up among the own customers. Remove the key"},

@@ -93,7 +93,7 @@ func (h *hub) actionRoutes() (routes []string) {
 
 func TestEveryChangeIsRecordedWithItsEffect(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
-		tenants := `[{id: greenbank, importedPayments: true, rails: [{id: bank, kind: simulated-bank}],
+		tenants := `[{id: greenbank, rails: [{id: bank, kind: simulated-bank}],
 			grants: [{process: waits, version: v1, payer: green-1, payees: [{type: MSISDN, id: "27713803912"}],
 			limit: {period: day, amount: "1", currency: USD}},
 			{name: a, process: agreed, from: holder, to: counterparty, most: "1", limit: {period: day, amount: "1", currency: USD}}]}, bluebank,

@@ -34,7 +34,7 @@ const siteFlow = "wallet_flow_roster-greenbank"
 
 // startSite runs a hub whose tenants come from Payment Hub EE.
 func startSite(t *testing.T, flags ...string) *hub {
-	const tenants = `[{id: greenbank, importedPayments: true, flows: {collection: "{scheme}_flow_{ams}-{dfspid}"}}, bluebank,
+	const tenants = `[{id: greenbank, flows: {collection: "{scheme}_flow_{ams}-{dfspid}"}}, bluebank,
 		{id: redbank, flows: {collection: "{scheme}_flow_{ams}-{dfspid}", payment-transfer: pay, transaction-request: request}}]`
 	h := startWith(t, newProvider(t), append([]string{"--hub.tenants", tenants}, flags...)...)
 	h.deploy("collection.bpmn", siteCollection)
@@ -188,12 +188,14 @@ func TestTheFlagsOfAChannelsOwnStartGiveItsStatus(t *testing.T) {
 
 // polledCollection credits the payer's account unless its poll has reported a failure.
 const polledCollection = `<definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL" xmlns:z="http://camunda.org/schema/zeebe/1.0"
-targetNamespace="t"><process id="` + siteFlow + `" isExecutable="true"><startEvent id="s"/><sequenceFlow id="a" sourceRef="s" targetRef="poll"/>
+targetNamespace="t"><process id="` + siteFlow + `" isExecutable="true"><startEvent id="s"/>
+<sequenceFlow id="a" sourceRef="s" targetRef="poll"/>
 <serviceTask id="poll"><extensionElements><z:taskDefinition type="site-poll"/></extensionElements></serviceTask>
 <sequenceFlow id="b" sourceRef="poll" targetRef="paid"/><exclusiveGateway id="paid" default="d"/><endEvent id="end"/>
 <sequenceFlow id="c" sourceRef="paid" targetRef="end"><conditionExpression>=transactionFailed = true</conditionExpression></sequenceFlow>
 <sequenceFlow id="d" sourceRef="paid" targetRef="credit"/>
-<serviceTask id="credit"><extensionElements><z:taskDefinition type="site-credit"/></extensionElements></serviceTask></process></definitions>`
+<serviceTask id="credit"><extensionElements><z:taskDefinition type="site-credit"/></extensionElements></serviceTask>
+</process></definitions>`
 
 func TestVariablesThatASidecarHasAcknowledgedAreStored(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {

@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -100,6 +101,7 @@ func TestAnImportedPaymentIsFoundAndNotPaidAgain(t *testing.T) {
 				}
 			}
 		}
+		h.awaitListed("old-paid", "COMMITTED")
 		h.wantImportedShown()
 		if out := h.run("operator", "payment", "show", "old-open"); !strings.Contains(out, "IN_DOUBT") {
 			t.Errorf("payment show prints %s", out)
@@ -118,18 +120,102 @@ func TestAnImportedPaymentIsFoundAndNotPaidAgain(t *testing.T) {
 		if strings.Contains(h.exported(audit), exportedPhone) {
 			t.Error("the audit stream has a payer's number")
 		}
-		if listed := h.as("operator", "GET /api/v1/transfers", "").values("transactionId"); len(listed) > 0 {
-			t.Errorf("the hub has made the payments %v", listed)
+		listed := h.as("operator", "GET /api/v1/transfers?sort=transactionId", "").values("transactionId")
+		if slices.Sort(listed); !slices.Equal(listed, []string{"old-failed", "old-open", "old-paid"}) {
+			t.Errorf("the hub has the payments %v", listed)
+		}
+		if events := h.want(http.StatusOK, h.asGreenClient("GET /v1/events", "")).body; strings.Contains(events, `"id":"old-paid"`) {
+			t.Errorf("a caller hears of an old payment: %s", events)
 		}
 		time.Sleep(15 * time.Minute) // An imported key expires like any other.
 		h.want(http.StatusOK, h.payUnder("order-1"))
 	})
 }
 
+func TestAnImportedDoubtIsListedAndKeptUntilItIsDecided(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		h := startSite(t, "--operations.fourEyes", "[refund]", "--engine.idempotency.retention", "2m")
+		h.mustImport(export)
+		time.Sleep(10 * time.Minute)
+		h.want(http.StatusConflict, h.payUnder("order-3"))
+		doubts := h.as("green-operator", "GET /api/v1/transfers?state=IN_DOUBT", "").values("transactionId")
+		if work := h.as("green-operator", "GET /api/v1/work/items", "").body; len(doubts) != 1 || !strings.Contains(work, "old-open") {
+			t.Errorf("the doubts are %v, and the work is %s", doubts, work)
+		}
+		if shown := h.awaitListed("old-paid", "COMMITTED"); !strings.Contains(shown.body, `"endedAt":946634400000`) {
+			t.Errorf("it lacks the time of its end: %s", shown.body)
+		}
+		h.run("green-operator", "payment", "decide", "old-open", "succeeded", "--reason", "it is on the statement")
+		h.awaitListed("old-open", "COMMITTED")
+		h.want(http.StatusConflict, h.payUnder("order-3"))
+		if got := h.asGreenClient("GET /channel/txnState/order-3", ""); got.field("transferState") != "COMMITTED" {
+			t.Errorf("after the decision: %s", got.body)
+		}
+	})
+}
+
+func TestNeitherARollbackNorABatchPaysAnImportedRequestAgain(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		h := startSite(t, "--operations.fourEyes", "[refund]")
+		change := func(args ...string) {
+			h.approveImport(h.run("administrator", append(args, "--reason", "test")...))
+			time.Sleep(10 * time.Second)
+		}
+		for _, more := range []string{"", ", importedPayments: true"} {
+			file := filepath.Join(t.TempDir(), "payhub.yaml")
+			h.must(os.WriteFile(file, []byte("hub: {tenants: [{id: greenbank, conflictStatus: 409"+more+"}, bluebank, redbank]}"), 0o600))
+			change("config", "apply", file)
+		}
+		h.mustImport(export)
+		change("config", "rollback", "1")
+		h.want(http.StatusConflict, h.payUnder("order-1"))
+
+		var rows []string
+		for i, key := range []string{"order-1", "order-2", "order-3", "new"} {
+			rows = append(rows, strings.Replace(orderToBlue(fmt.Sprint(i+1)), "zqreference", key, 1))
+		}
+		accepted := h.asGreenClient("POST /v1/batches", `{"payments":[`+strings.Join(rows, ",")+`]}`, "Idempotency-Key", "wages")
+		if accepted.status >= http.StatusMultipleChoices {
+			t.Fatal(accepted.body)
+		}
+		id := accepted.field("id")
+		testkit.Contains(t, `"failed":2`, func() string { return h.asGreenClient("GET /v1/batches/"+id, "").body })
+		time.Sleep(5 * time.Second) // for the operations store
+		result := strings.Split(h.asGreenClient("GET /v1/batches/"+id+"/result.csv", "").body, "\n")
+		for i, want := range []string{"ABORTED.*old-paid", "COMMITTED", "ABORTED.*old-open", "COMMITTED"} {
+			if len(result) <= i+1 || !regexp.MustCompile(want).MatchString(result[i+1]) {
+				t.Fatalf("row %d is not %s: %q", i+1, want, result)
+			}
+		}
+	})
+}
+
+func TestARecoveryBringsImportedPaymentsBack(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		since := time.Now().UTC().Format(time.RFC3339)
+		old := startSite(t, "--operations.fourEyes", "[refund]")
+		old.mustImport(export + "old-decided,order-4,,,,,,\n")
+		old.awaitListed("old-decided", "IN_DOUBT")
+		old.run("green-operator", "payment", "decide", "old-decided", "failed", "--reason", "it is not on the statement")
+		old.awaitListed("old-decided", "ABORTED")
+		old.stop()
+
+		// The backup has only the doubt that was decided since.
+		h := startSite(t, "--operations.fourEyes", "[refund]")
+		h.mustImport(exportHeadings + "old-decided,order-4,,,,,,\n")
+		h.run("hub", "backup", "recover", "--store", filepath.Join(old.dir, "data", "operations.db"), "--since", since)
+		for i, want := range [][2]string{
+			{"old-paid", "COMMITTED"}, {"old-failed", "ABORTED"}, {"old-open", "IN_DOUBT"}, {"old-decided", "ABORTED"},
+		} {
+			h.want(http.StatusConflict, h.payUnder(fmt.Sprint("order-", i+1)))
+			h.awaitListed(want[0], want[1])
+		}
+	})
+}
+
 // wantNoActionOnImported checks that no money moves for a payment whose refunds and postings the hub does not know.
 func (h *hub) wantNoActionOnImported() {
 	h.t.Helper()
-	h.want(http.StatusConflict, h.as("operator", "POST /api/v1/transfers/old-open/decide", `{"decision":"done","reason":"r"}`))
 	h.want(http.StatusConflict, h.as("operator", "POST /api/v1/transfers/old-paid/refund", `{"reason":"r"}`))
 	if got := h.want(http.StatusOK, h.as("operator", "GET /api/v1/transfers/old-paid/record", "")); strings.Contains(got.body, "refundable") {
 		h.t.Errorf("its record is %s", got.body)
@@ -164,7 +250,7 @@ func (h *hub) wantImportedShown() {
 	h.want(http.StatusOK, h.as("green-operator", "GET /api/v1/transfers/old-paid/timeline", ""))
 }
 
-func TestAnImportNeedsItsRoleItsSettingAndTheApprovalOfEveryRow(t *testing.T) {
+func TestAnImportNeedsItsRoleItsTenantAndTheApprovalOfEveryRow(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		h := startSite(t, "--operations.fourEyes", "[refund]")
 		content := exportHeadings + "bad,,COMPLETED,,,,,\n"
@@ -176,8 +262,8 @@ func TestAnImportNeedsItsRoleItsSettingAndTheApprovalOfEveryRow(t *testing.T) {
 				t.Errorf("as %s: %s", user, out)
 			}
 		}
-		if out, _ := h.importFile("operator", content, "--tenant", "bluebank"); !strings.Contains(out, "importedPayments: true") {
-			t.Errorf("without the setting: %s", out)
+		if out, _ := h.importFile("operator", content, "--tenant", "nobank"); !strings.Contains(out, "no such tenant") {
+			t.Errorf("for an unknown tenant: %s", out)
 		}
 		const rejection = `line 2 is rejected (transaction_id "bad")`
 		if out, code := h.importFile("operator", content, "--dry-run"); code != 1 || !strings.Contains(out, rejection) {
@@ -255,6 +341,8 @@ func TestAnImportChangesAKnownOutcomeOnlyAsAnApprovedCorrection(t *testing.T) {
 		out, _ = h.importFile("operator", paid, "--correct")
 		h.wantImportOutput(out, `"old-failed" stays ABORTED`, "a later import")
 		wantState("ABORTED", "order-2")
+		h.awaitListed("old-failed", "ABORTED")
+		h.awaitListed("old-open", "IN_DOUBT")
 	})
 }
 

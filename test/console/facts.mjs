@@ -218,17 +218,15 @@ function failures() {
     await done();
   });
 
-  test('an imported payment says that payhub cannot act on it, and how its status is changed', async () => {
+  test('an imported doubt is found by its request id, and can be decided', async () => {
     const exported = join(newFolder(), 'export.csv');
     writeFileSync(exported, 'transaction_id,request_id,outcome,completed_at,amount,currency\nold-1,wage-1,,,1250.50,USD\n');
     await hub.payhub('phee', 'import', exported, '--tenant', 'greenbank');
+    await hub.eventually('the payment is listed', () => get('/transfers/old-1'));
     const { page, done } = await show('/search?q=wage-1', { route: inFrench });
-    await page.getByText('Le paiement est importé de Payment Hub EE').waitFor();
-    await page.getByText('importez de nouveau sa ligne').waitFor();
-    assert.equal(await button(page, 'Statuer').count(), 0);
+    await button(page, 'Statuer').waitFor();
     await fits(page, 'imported-fr');
     await done();
-    await assert.rejects(act('/transfers/old-1/refund'), /"code":"imported"/);
   });
 
   test('an amount is typed in the form of the language, and an ambiguous one is named', async () => {
@@ -323,7 +321,7 @@ export function facts() {
       await new Promise(listening => rail.listen(0, '127.0.0.1', listening).unref());
       hub = await import('./hub.mjs?' + new URLSearchParams({
         fourEyes: '[none]', rails: JSON.stringify([{ id: 'wallets', kind: 'http', url: `http://127.0.0.1:${rail.address().port}` }]),
-        greenbank: 'hooks: {payer: {fees: {decision: demo-tariff, refunds: true}}}, importedPayments: true, '
+        greenbank: 'hooks: {payer: {fees: {decision: demo-tariff, refunds: true}}}, '
           + 'payerLimits: [{period: day, currency: USD, amount: "1000.00"}]',
       }));
       await hub.payhub('deploy', file('../../hub/internal/dev/demo/tariff.dmn'));

@@ -45,7 +45,7 @@ func measureImport(b *testing.B, postgres *ledgertest.Postgres, rows int) (cost 
 	}
 	binary := executable.Path(b)
 	server := executable.Command(binary, executable.Dev(
-		"--data", b.TempDir(), "--operations.store", store, "--hub.tenants", "[{id: greenbank, importedPayments: true}]")...)
+		"--data", b.TempDir(), "--operations.store", store, "--hub.tenants", "[{id: greenbank}]")...)
 	hub := executable.Start(b, server)
 	command := executable.Command(binary, "phee", "import", writeExport(b, rows), "--tenant", "greenbank",
 		"--http-address", hub.Addresses.HTTP, "--address", hub.Addresses.GRPC, "--management-address", hub.Addresses.Management)

@@ -10,7 +10,6 @@ import (
 	"github.com/payhub/payhub/hub/internal/records/deployed"
 	"github.com/payhub/payhub/hub/internal/rules/hooks"
 	"github.com/payhub/payhub/hub/internal/rules/lookup"
-	"github.com/payhub/payhub/internal/phee/imported"
 )
 
 // openIntake opens the entrance of all payments, and serves the jobs of their hooks.
@@ -41,7 +40,6 @@ func openIntake(h *Host, tenants *tenant.Directory, models *deployed.Models) err
 		Engine: h.starter, Tenants: tenants, Rails: rails, Directories: directories, Archive: h.archive, Now: h.now,
 		Log: slog.New(sdk.Masking(h.log.Handler(), "transactionId")),
 	}
-	h.intake.Imports = imported.Store{Engine: h.Client, Tenants: importers(h.Hub.Tenants)}
 	wrapIntake(h)
 	h.workers.serve("hooks", hooks.Handlers(h.Client, h.now, listedAttributes(h)))
 	return nil

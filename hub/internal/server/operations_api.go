@@ -41,7 +41,7 @@ func startOperationsAPI(h *Host, store *ops.Store, payments *paymentParts) (*bac
 		}
 	}
 	parts.Doctor = doctor.examine
-	wrapActions(&parts)
+	wrapActions(h, &parts)
 	a, err := backoffice.New(parts)
 	if err != nil {
 		return nil, failure.AtStart(err)

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"net/http"
-	"slices"
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/adapters/mojaloop"
@@ -19,6 +18,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/orders/request"
 	"github.com/payhub/payhub/hub/internal/phee/decisions"
 	"github.com/payhub/payhub/hub/internal/phee/flowend"
+	"github.com/payhub/payhub/hub/internal/phee/imports"
 	"github.com/payhub/payhub/hub/internal/phee/lateresults"
 	"github.com/payhub/payhub/hub/internal/phee/reader"
 	"github.com/payhub/payhub/hub/internal/phee/refunds"
@@ -107,9 +107,12 @@ func openSharedSystem(h *Host) func(tenant.Tenant) (ams.System, error) {
 	}
 }
 
-// wrapActions lets operators decide and recover the payments without legs.
-func wrapActions(d *backoffice.Dependencies) {
+// wrapActions lets operators decide, recover and import the payments without legs.
+func wrapActions(h *Host, d *backoffice.Dependencies) {
 	d.Payments.WrapDecider, d.Admin.WrapRecoverer = decisions.Wrap, WrapRecoverer
+	if d.Payments.Intake != nil {
+		d.Payments.Importer = imports.Importer{Engine: h.Client, Keys: importedKeys(h), Store: d.Store, Log: h.log}
+	}
 }
 
 // WrapRecoverer completes a recovery, also one that the command line runs by itself.
@@ -122,6 +125,9 @@ func wrapLateResults() inbox.Option { return inbox.WrapLateResults(lateresults.W
 func wrapIntake(h *Host) {
 	h.starter.Launcher = &starter.Launcher{Next: h.starter, Tenants: h.intake.Tenants}
 	h.intake.Reader, h.intake.Refunder = reader.Reader{Next: intake.JournalReader{}}, refunds.Numbered{Next: intake.BookRefunder{}}
+	if !h.isMocked() {
+		h.intake.Foreign = importedKeys(h)
+	}
 }
 
 func refundChecker(h *Host) request.Checker {
@@ -152,9 +158,14 @@ func sweepStalledFlows(h *Host, store *ops.Store) {
 	h.startJob(periodic.ObservedSweep, h.phee.Sweep(store))
 }
 
-// importers lists the tenants that have payments from Payment Hub EE.
-func importers(tenants []tenant.Tenant) []string {
-	return tenant.IDs(slices.DeleteFunc(slices.Clone(tenants), func(t tenant.Tenant) bool { return !t.ImportedPayments }))
+// importedKeys returns the node's view of the keys that Payment Hub EE has used. It migrates the last release's imports.
+func importedKeys(h *Host) *imports.Keys {
+	keys, _ := keep(h.node, "imported keys", func(p process) (*imports.Keys, error) {
+		keys := imports.NewKeys(cmp.Or(h.workers.polling, h.Client))
+		p.background(func(ctx context.Context) { keys.Migrate(ctx, p.log) })
+		return keys, nil
+	})
+	return keys
 }
 
 func declaredMoneyJobs(tenants *tenant.Directory) (jobTypes []string) {

@@ -54,7 +54,7 @@ func Read(variables string) (s Start, err error) {
 	if s.TransactionID == "" {
 		return s, errors.New("a payment needs the variable " + contract.VarTransactionID)
 	}
-	s.Amount, err = agreedAmount(amountOf(s.variables), amountOf(request))
+	s.Amount, err = agreedAmount(AmountOf(s.variables), AmountOf(request))
 	return s, err
 }
 
@@ -78,8 +78,8 @@ func agreedAmount(variable, requested contract.Amount) (contract.Amount, error) 
 	return amount, nil
 }
 
-// amountOf reads the member amount of an object. It has the currency inside it or beside it.
-func amountOf(object map[string]json.RawMessage) contract.Amount {
+// AmountOf reads the member amount of an object. It has the currency inside it or beside it.
+func AmountOf(object map[string]json.RawMessage) contract.Amount {
 	var inner map[string]json.RawMessage
 	if json.Unmarshal(object[contract.VarAmount], &inner) == nil && inner != nil {
 		object = inner

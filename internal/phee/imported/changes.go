@@ -1,19 +1,30 @@
 package imported
 
 import (
-	"cmp"
 	"context"
-	"errors"
-	"sync"
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/internal/platform/transient"
 )
 
-// Change is a row whose state differs from that of an earlier row with its id.
+// Report is the hub's response to a [Part].
+type Report struct {
+	Changes    []Change    `json:"changes,omitempty"`
+	Duplicates []Duplicate `json:"duplicates,omitempty"`
+	// Unchecked is true if the operations store has failed, so the duplicates are unknown.
+	Unchecked bool `json:"unchecked,omitempty"`
+}
+
+// Duplicate is an imported row whose request id payhub has used for a payment of its own.
+type Duplicate struct {
+	TransactionID string `json:"transactionId"`
+	RequestID     string `json:"clientCorrelationId"`
+	PaymentID     string `json:"paymentId"`
+	PaymentState  string `json:"paymentState"`
+}
+
+// Change is a row whose state differs from that of the payment with its id.
 type Change struct {
 	TransactionID string         `json:"transactionId"`
 	From          contract.State `json:"from"`
@@ -22,71 +33,46 @@ type Change struct {
 	Applied bool `json:"applied"`
 }
 
-// decide returns the state that each id is bound to. An id has none if all its rows would change a final state without Correct.
-func (p Part) decide(stored map[string]contract.State) (states map[string]contract.State, changes []Change) {
-	states = map[string]contract.State{}
-	for _, r := range p.Rows {
-		from := cmp.Or(states[r.TransactionID], stored[r.TransactionID], r.State)
-		applies := from == r.State || !from.Final() || p.Correct
+// changesBy returns the changes by the rows of one payment, and the index of the row that it ends with; -1 if it stays as it is.
+// Only a correction changes a final state, or the other cells of a row.
+func changesBy(rows []Row, stored contract.State, correct bool) (changes []Change, last int) {
+	last = -1
+	for i, r := range rows {
+		applies := correct || r.State != stored && !stored.Final()
+		if r.State != stored {
+			changes = append(changes, Change{r.TransactionID, stored, r.State, applies})
+		}
 		if applies {
-			states[r.TransactionID] = r.State
-		}
-		if from != r.State {
-			changes = append(changes, Change{r.TransactionID, from, r.State, applies})
+			stored, last = r.State, i
 		}
 	}
-	return states, changes
+	return changes, last
 }
 
-// bindRows binds the request id of every row, so that a row that is not applied still keeps its request from being paid again.
-func (s Store) bindRows(ctx context.Context, tenant string, part Part, heads map[contract.State]int64) ([]Change, error) {
-	ids, requests := map[string]contract.State{}, map[string]contract.State{}
-	for _, r := range part.Rows {
-		ids[r.TransactionID], requests[r.RequestID] = r.State, r.State
-	}
-	delete(requests, "")
-	stored, err := forEach(ctx, ids, func(ctx context.Context, id string) (contract.State, error) {
-		var head headVariables
-		err := transient.Retry(ctx, func() error { return s.read(ctx, sdk.OnceKey{Tenant: tenant, API: apiID, Key: id}, &head) })
-		if errors.Is(err, sdk.ErrNotFound) {
-			return "", nil
+// byPayment groups rows by their transaction ids, in the order of the first ones.
+func byPayment(rows []Row) (groups [][]Row) {
+	at := map[string]int{}
+	for _, r := range rows {
+		i, isKnown := at[r.TransactionID]
+		if !isKnown {
+			i, at[r.TransactionID], groups = len(groups), len(groups), append(groups, nil)
 		}
-		return head.State, err
-	})
-	if err != nil {
-		return nil, err
+		groups[i] = append(groups[i], r)
 	}
-	bindAll := func(api string, states map[string]contract.State) (map[string]bool, error) {
-		return forEach(ctx, states, func(ctx context.Context, key string) (bool, error) {
-			return s.bind(ctx, sdk.OnceKey{Tenant: tenant, API: api, Key: key}, heads[states[key]])
-		})
-	}
-	if _, err := bindAll(apiRequest, requests); err != nil {
-		return nil, err
-	}
-	states, changes := part.decide(stored)
-	leads, err := bindAll(apiID, states)
-	for i, c := range changes {
-		changes[i].Applied = c.Applied && leads[c.TransactionID] // The repeat of an import does not undo a later one.
-	}
-	return changes, err
+	return groups
 }
 
-// concurrentCalls lets the keys of a part share the log's commits, and leaves room for the commands of payments.
+// concurrentCalls lets the rows of a part share the log's commits, and leaves room for the commands of payments.
 const concurrentCalls = 128
 
-// forEach calls the engine for each key, and returns the results by key.
-func forEach[V, T any](ctx context.Context, keys map[string]V, call func(context.Context, string) (T, error)) (map[string]T, error) {
-	var mu sync.Mutex
-	results := make(map[string]T, len(keys))
+// forEach calls the engine for each item, and returns the results in order.
+func forEach[V, T any](ctx context.Context, items []V, call func(context.Context, V) (T, error)) ([]T, error) {
+	results := make([]T, len(items))
 	calls, ctx := errgroup.WithContext(ctx)
 	calls.SetLimit(concurrentCalls)
-	for key := range keys {
-		calls.Go(func() error {
-			result, err := call(ctx, key)
-			mu.Lock()
-			defer mu.Unlock()
-			results[key] = result
+	for i, item := range items {
+		calls.Go(func() (err error) {
+			results[i], err = call(ctx, item)
 			return err
 		})
 	}

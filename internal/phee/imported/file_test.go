@@ -14,7 +14,7 @@ import (
 )
 
 func fileOf(text string) File {
-	return File{Content: strings.NewReader(text), Zone: time.FixedZone("", 3*60*60)}
+	return File{Content: strings.NewReader(text), Zone: time.FixedZone("", 3*60*60), Tenant: "green"}
 }
 
 // rowsOf returns the valid rows of a file, and the rejections of the others.
@@ -47,6 +47,46 @@ func TestTheExportsOfBothDatabasesGiveTheSameRows(t *testing.T) {
 		if got, rejections, err := rowsOf(text); !slices.Equal(got, want) || rejections != nil || err != nil {
 			t.Errorf("%s: %+v, %q, %v", name, got, rejections, err)
 		}
+	}
+}
+
+// exportOf returns the lines of a transfer whose booking sets some variables. The database has rounded its amount of 10.50.
+func exportOf(id string, booking ...string) string {
+	text := id + "\tNULL\t2030-01-31 10:00:00\t11\tUSD\tNULL\tNULL\tNULL\t0\n"
+	for i, step := range [][]string{
+		{"VARIABLE channelRequest " + `{"amount":{"amount":"10.500","currency":"USD"}}`, `VARIABLE clientCorrelationId "order-` + id + `"`},
+		{"COMPLETED block-funds NULL", "VARIABLE transferPrepareFailed false", "VARIABLE transferCreateFailed false"},
+		{"COMPLETED send-transfer-request-green NULL"},
+		{"VARIABLE transferState COMMITTED", "VARIABLE transferFailed false"},
+		append([]string{"COMPLETED book-funds NULL"}, booking...),
+	} {
+		for _, trace := range step {
+			text += fmt.Sprintf("%s\tNULL\tNULL\tNULL\tNULL\t%s\t%d\n", id, strings.ReplaceAll(trace, " ", "\t"), i+1)
+		}
+	}
+	return text
+}
+
+const traceHeadings = "transaction_id\trequest_id\tcompleted_at\tamount\tcurrency\ttrace\tname\tvalue\ttrace_at\n"
+
+func TestAPaymentHasTheStateAndTheAmountOfItsTraces(t *testing.T) {
+	_, orphans, _ := strings.Cut(exportOf("orphan"), "\n")
+	rows, rejections, err := rowsOf(traceHeadings + exportOf("booked") + exportOf("unbooked", "VARIABLE errorCode PayerNotFound") +
+		exportOf("damaged", "VARIABLE errorCode two cells") + orphans)
+	if len(rows) != 3 || len(rejections) != 2 || !strings.Contains(rejections[1], "own line") || err != nil {
+		t.Fatalf("%+v, %q, %v", rows, rejections, err)
+	}
+	for i, want := range []contract.State{contract.Committed, contract.InDoubt, contract.InDoubt} {
+		exact := contract.Amount{Value: "10.50", Currency: "USD"}
+		if r := rows[i]; r.State != want || r.Amount != exact || r.RequestID != "order-"+r.TransactionID {
+			t.Errorf("%+v, want %s", r, want)
+		}
+	}
+	if !strings.Contains(rows[1].Reason, "book-funds") {
+		t.Errorf("the doubt has the reason %q", rows[1].Reason)
+	}
+	if _, err := Check(File{Content: strings.NewReader(traceHeadings), Zone: time.UTC}, nil); err == nil {
+		t.Error("jobs are judged without their tenant")
 	}
 }
 

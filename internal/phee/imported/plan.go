@@ -12,7 +12,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 )
 
-// MaxRows bounds the rows of a part. The lookup of one payment reads its whole part.
+// MaxRows bounds the rows of a part, which is one request.
 const MaxRows = 500
 
 // Part is a piece of a file. The parts form a hash chain: the link of each covers its rows and the link of the next. So the approval of

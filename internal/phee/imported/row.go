@@ -1,11 +1,12 @@
-// Package imported keeps the payments that Payment Hub EE made before a site moved, so that they can be found and are not paid again.
+// Package imported stores the payments that Payment Hub EE made before a site moved, so that they can be found and are not paid again.
 //
 // The command line reads an export twice: [Check] makes its [Plan], and [Plan.Send] cuts it into parts. The hub gives each [Part] to
-// [Store.Add]. Everything is in the engine, so a repeat is rejected while the operations store is down, and a rebuild of that store loses
-// nothing. An imported payment has no journal: it moves no money, has no events, and is in no reconciliation.
+// [Store.Add], which makes a payment of each row: an instance that ends at once, with a journal of package observer. Its request id is
+// bound to it in the engine, so a repeat is rejected whatever becomes of the settings and of the operations store.
 package imported
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"regexp"
@@ -15,6 +16,7 @@ import (
 
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
+	"github.com/payhub/payhub/internal/phee/observer"
 )
 
 // Row is one imported payment. Only TransactionID and State are never empty.
@@ -30,17 +32,23 @@ type Row struct {
 	Payer     contract.Party  `json:"payer,omitzero"`
 	Payee     contract.Party  `json:"payee,omitzero"`
 	Receipt   string          `json:"receipt,omitempty"`
+	// Reason is why its flags give it a state other than COMMITTED.
+	Reason string `json:"reason,omitempty"`
 }
 
-// Status returns the payment's state with its reason.
-func (r Row) Status() contract.Status {
-	switch r.State {
-	case contract.Committed:
-		return contract.Status{State: r.State, Reason: "imported from Payment Hub EE"}
-	case contract.Aborted:
-		return contract.Status{State: r.State, Code: contract.CodeOther, Reason: "it failed in Payment Hub EE"}
+func (r Row) terms(tenant string) observer.Terms {
+	return observer.Terms{
+		TransactionID: r.TransactionID, Tenant: tenant, Payer: r.Payer, Payee: r.Payee, Amount: r.Amount, CorrelationID: r.RequestID,
+		Imported: &observer.Imported{State: r.State, Reason: r.Reason, StartedAt: r.StartedAt, EndedAt: r.EndedAt, Receipt: r.Receipt},
 	}
-	return contract.Status{State: r.State, Reason: "Payment Hub EE has no proof of its outcome; import its row again once that is known"}
+}
+
+// over returns the terms of a stored payment after a later row. An empty cell keeps its value.
+func (r Row) over(stored observer.Terms) observer.Terms {
+	r.RequestID, r.Amount = cmp.Or(stored.CorrelationID, r.RequestID), cmp.Or(r.Amount, stored.Amount)
+	r.Payer, r.Payee = cmp.Or(r.Payer, stored.Payer), cmp.Or(r.Payee, stored.Payee)
+	r.StartedAt, r.Receipt = cmp.Or(stored.Imported.StartedAt, r.StartedAt), cmp.Or(r.Receipt, stored.Imported.Receipt)
+	return r.terms(stored.Tenant)
 }
 
 // maxText is the width of Payment Hub EE's columns.
@@ -83,8 +91,9 @@ func (r Row) Validate() error {
 		{"payee_type", r.Payee.Type},
 		{"payee", r.Payee.ID},
 		{"receipt", r.Receipt},
+		{"reason", r.Reason},
 	} {
-		if len(cell.text) > maxText || strings.ContainsFunc(cell.text, isUnprintable) {
+		if !isText(cell.text) {
 			return fmt.Errorf("%s must be printable UTF-8 of at most %d bytes", cell.column, maxText)
 		}
 		if cell.column != "amount" && strings.ContainsAny(cell.text, ".,") && float.MatchString(cell.text) {
@@ -94,4 +103,6 @@ func (r Row) Validate() error {
 	return nil
 }
 
-func isUnprintable(r rune) bool { return r == utf8.RuneError || !unicode.IsPrint(r) }
+func isText(text string) bool {
+	return len(text) <= maxText && !strings.ContainsFunc(text, func(r rune) bool { return r == utf8.RuneError || !unicode.IsPrint(r) })
+}

@@ -1,57 +1,50 @@
 package imported
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment/entry"
+	"github.com/payhub/payhub/internal/phee/current"
+	"github.com/payhub/payhub/internal/phee/observer"
 	"github.com/payhub/payhub/internal/platform/transient"
 )
 
-// The namespaces of an import. The engine reads an instance for each key that is bound to it, so the keys lead to a small head, which
-// names the instance that has the rows. A part has a head for each state, so an import learns a stored state without reading rows.
 const (
-	apiRows    = "import.rows"
-	apiHead    = "import.head"
-	apiLink    = "import.link"
-	apiID      = "import.id"
+	// apiLink has the parts of the files that were approved.
+	apiLink = "import.link"
+	// apiRequest leads from a caller's key to its payment. The database has no request's route, so the key counts for every route.
 	apiRequest = "import.request"
 )
-
-type rowVariables[T any] struct {
-	Rows T `json:"importedPayments"`
-}
-
-type headVariables struct {
-	Link  string         `json:"importedPart"`
-	State contract.State `json:"importedState"`
-}
 
 // ErrRejected marks a part that cannot be imported as it is.
 var ErrRejected = errors.New("the import is rejected")
 
-// Store keeps imported payments in the engine, for its retention of idempotency keys. The zero value has none.
+// Store stores the imported payments of a tenant in the engine.
 type Store struct {
 	Engine *sdk.Client
-	// Tenants are those with the setting importedPayments. No other tenant costs a read.
-	Tenants []string
+	Tenant string
+	// Announce returns once every node looks the tenant's keys up.
+	Announce func(ctx context.Context) error
 }
 
 // Add stores a part, and may be repeated. It calls approve unless the part belongs to a file that was approved before. It returns the
 // rows whose state differs from the stored one.
-func (s Store) Add(ctx context.Context, tenant string, part Part, approve func(Summary) error) ([]Change, error) {
-	if err := s.validate(ctx, tenant, part); err != nil {
+func (s Store) Add(ctx context.Context, part Part, approve func(Summary) error) ([]Change, error) {
+	if err := part.validate(); err != nil {
 		return nil, err
 	}
-	rows := encode(part.Rows)
-	own := link(digest(rows), part.Next)
+	own := link(digest(encode(part.Rows)), part.Next)
 	approval := func(link string) sdk.OnceKey { // That of a plain import does not cover a correction.
-		return sdk.OnceKey{Tenant: tenant, API: apiLink, Key: fmt.Sprint(link, part.Correct)}
+		return s.key(apiLink, fmt.Sprint(link, part.Correct))
 	}
 	_, err := s.Engine.Lookup(ctx, approval(own))
 	switch {
@@ -64,35 +57,24 @@ func (s Store) Add(ctx context.Context, tenant string, part Part, approve func(S
 	if err != nil {
 		return nil, err
 	}
-	if _, err := s.create(ctx, sdk.OnceKey{Tenant: tenant, API: apiRows, Key: own}, rowVariables[json.RawMessage]{rows}); err != nil {
+	// An interrupted import continues without another approval. A key needs an instance to lead to.
+	first, _, err := s.create(ctx, own, part.Rows[0])
+	for _, approved := range []string{own, part.Next} {
+		if err == nil {
+			err = s.bind(ctx, approval(approved), first)
+		}
+	}
+	if err != nil {
 		return nil, err
 	}
-	heads := map[contract.State]int64{}
-	for _, r := range part.Rows {
-		if heads[r.State] != 0 {
-			continue
-		}
-		key := sdk.OnceKey{Tenant: tenant, API: apiHead, Key: own + string(r.State)}
-		if heads[r.State], err = s.create(ctx, key, headVariables{own, r.State}); err != nil {
-			return nil, err
-		}
-	}
-	for _, approved := range []string{own, part.Next} {
-		if _, err := s.bind(ctx, approval(approved), heads[part.Rows[0].State]); err != nil {
-			return nil, err
-		}
-	}
-	return s.bindRows(ctx, tenant, part, heads)
+	return s.Put(ctx, own, part.Rows, part.Correct)
 }
 
-func (s Store) validate(ctx context.Context, tenant string, part Part) error {
-	switch {
-	case !slices.Contains(s.Tenants, tenant):
-		return fmt.Errorf("%w: hub.tenants has no tenant %.40q with importedPayments: true", ErrRejected, tenant)
-	case len(part.Rows) == 0 || len(part.Rows) > MaxRows || len(part.Next) != len(digest(nil)):
+func (p Part) validate() error {
+	if len(p.Rows) == 0 || len(p.Rows) > MaxRows || len(p.Next) != len(digest(nil)) {
 		return fmt.Errorf("%w: a part needs 1 to %d rows, and the link of the next part", ErrRejected, MaxRows)
 	}
-	for i, r := range part.Rows {
+	for i, r := range p.Rows {
 		if err := r.Validate(); err != nil {
 			return fmt.Errorf("%w: row %d: %w", ErrRejected, i+1, err)
 		}
@@ -100,68 +82,167 @@ func (s Store) validate(ctx context.Context, tenant string, part Part) error {
 	return nil
 }
 
-func (s Store) create(ctx context.Context, key sdk.OnceKey, variables any) (instance int64, err error) {
-	once := sdk.Once{OnceKey: key, BodyHash: []byte{1}, ProcessID: flows.PaymentRecord, Variables: variables}
-	err = transient.Retry(ctx, func() error {
-		created, _, err := s.Engine.CreateOnce(ctx, once)
-		instance = created.Key
-		return err
+// Put stores rows. They change each payment at most once under one name, so the repeat of an import does not undo a later one.
+// It binds the request id of every row, so that a row that is not applied still keeps its request from being paid again.
+func (s Store) Put(ctx context.Context, name string, rows []Row, correct bool) (changes []Change, _ error) {
+	if err := s.Announce(ctx); err != nil {
+		return nil, err
+	}
+	all, err := forEach(ctx, byPayment(rows), func(ctx context.Context, rows []Row) (stored, error) {
+		return s.put(ctx, name, rows, correct)
 	})
-	return instance, err
-}
-
-// bind makes a key lead to a head. leads is false if the key was bound to that head before, and to another one since.
-func (s Store) bind(ctx context.Context, key sdk.OnceKey, head int64) (leads bool, err error) {
-	err = transient.Retry(ctx, func() error {
-		heads, err := s.Engine.BindShared(ctx, key, head)
-		leads = slices.Index(heads, head) == len(heads)-1
-		return err
-	})
-	return leads, err
-}
-
-// ByID returns the latest row with a transaction id, or sdk.ErrNotFound.
-func (s Store) ByID(ctx context.Context, tenant, id string) (Row, error) {
-	return s.find(ctx, sdk.OnceKey{Tenant: tenant, API: apiID, Key: id}, func(r Row) bool { return r.TransactionID == id })
-}
-
-// ByRequestID returns the latest payment with a caller's key, or sdk.ErrNotFound.
-func (s Store) ByRequestID(ctx context.Context, tenant, key string) (Row, error) {
-	row, err := s.find(ctx, sdk.OnceKey{Tenant: tenant, API: apiRequest, Key: key}, func(r Row) bool { return r.RequestID == key })
 	if err != nil {
-		return row, err
+		return nil, err
 	}
-	// A later file may have corrected the payment. An interrupted import may not have bound its id yet.
-	if latest, err := s.ByID(ctx, tenant, row.TransactionID); !errors.Is(err, sdk.ErrNotFound) {
-		return latest, err
+	for _, p := range all {
+		changes = append(changes, p.changes...)
 	}
-	return row, nil
+	return changes, s.bindRequests(ctx, all)
 }
 
-func (s Store) find(ctx context.Context, key sdk.OnceKey, matches func(Row) bool) (Row, error) {
-	if !slices.Contains(s.Tenants, key.Tenant) || key.Key == "" || len(key.Key) > maxText {
-		return Row{}, sdk.ErrNotFound
+// stored is a payment after its rows.
+type stored struct {
+	instance int64
+	state    contract.State
+	rows     []Row
+	changes  []Change
+}
+
+func (s Store) put(ctx context.Context, name string, rows []Row, correct bool) (p stored, err error) {
+	p = stored{rows: rows, state: rows[0].State}
+	var isNew bool
+	if p.instance, isNew, err = s.create(ctx, name, rows[0]); err != nil || isNew && len(rows) == 1 && p.state.Final() {
+		return p, err
 	}
-	var head headVariables
-	if err := s.read(ctx, key, &head); err != nil {
-		return Row{}, err
+	for err = sdk.ErrJournalMoved; errors.Is(err, sdk.ErrJournalMoved); {
+		err = transient.Retry(ctx, func() error { return s.update(ctx, name, &p, correct) })
 	}
-	var part rowVariables[[]Row]
-	if err := s.read(ctx, sdk.OnceKey{Tenant: key.Tenant, API: apiRows, Key: head.Link}, &part); err != nil {
-		return Row{}, err
+	if err != nil {
+		return p, err
 	}
-	for _, row := range slices.Backward(part.Rows) {
-		if row.State == head.State && matches(row) {
-			return row, nil
+	return p, s.pin(ctx, rows[0].TransactionID)
+}
+
+// endTimeout bounds the wait for the end of a payment's instance, which a busy partition may have deferred.
+const endTimeout = 5 * time.Second
+
+// pin makes the engine keep a doubt, and so its request id, until it is decided. It lets a final payment expire again.
+func (s Store) pin(ctx context.Context, id string) error {
+	return transient.Retry(ctx, func() error {
+		view, err := s.Engine.Await(ctx, s.key(entry.APITransfer, id), endTimeout)
+		if err != nil || observer.Of(view).Terms.Imported == nil {
+			return err
+		}
+		return current.Record(ctx, s.Engine, view.Key)
+	})
+}
+
+// start has the variables of a payment's instance. The operations store lists the payment by them. The results are for the last release,
+// which does not read the journal, and may run again after a rollback.
+type start struct {
+	observer.Terms
+	observer.Reported
+	// Part names the rows that have created it.
+	Part string `json:"importPart"`
+}
+
+// create returns the instance with a row's id. That may be a payment of the hub's own, which a site's channel connector has named.
+func (s Store) create(ctx context.Context, name string, r Row) (instance int64, isNew bool, err error) {
+	terms := r.terms(s.Tenant)
+	variables := start{Terms: terms, Part: name}
+	variables.Imported = nil
+	switch results := &variables.Reported; r.State {
+	case contract.Committed:
+		results.Credit.Outcome, results.Book.Outcome = contract.Done, contract.Done
+	case contract.Aborted:
+		results.Quote.Outcome = contract.Rejected
+	}
+	once := sdk.Once{
+		OnceKey: s.key(entry.APITransfer, r.TransactionID), BodyHash: []byte(observer.EntryImport), ProcessID: flows.PaymentRecord,
+		Variables: variables, Journal: &sdk.Journal{Name: observer.EntryImport, Variables: terms},
+	}
+	err = transient.Retry(ctx, func() error {
+		created, wasCreated, err := s.Engine.CreateOnce(ctx, once)
+		if errors.Is(err, sdk.ErrKeyReused) {
+			var view sdk.InstanceView
+			view, err = s.Engine.Lookup(ctx, once.OnceKey)
+			created = view.Instance
+		}
+		instance, isNew = created.Key, wasCreated
+		return err
+	})
+	return instance, isNew, err
+}
+
+// update applies a payment's rows to its journal.
+func (s Store) update(ctx context.Context, name string, p *stored, correct bool) error {
+	view, err := s.Engine.LookupInstance(ctx, p.instance)
+	if err != nil {
+		return err
+	}
+	var begun start
+	_ = json.Unmarshal(view.Variables, &begun) // A payment of the hub's own has other variables.
+	before, last, isApplied := observer.Of(view), 0, false
+	p.state = before.Status().State
+	p.changes, last = changesBy(p.rows, p.state, correct)
+	if isItsStart := last == 0 && begun.Part == name; last >= 0 && !isItsStart && before.Terms.Imported != nil {
+		_, isApplied, err = s.Engine.AppendJournal(ctx, sdk.Append{
+			Instance: view.Key, Name: observer.EntryImport + " " + name, Variables: p.rows[last].over(before.Terms),
+			Sequence: before.Length + 1, Unique: true,
+		})
+	}
+	if isApplied {
+		p.state = p.rows[last].State
+	}
+	for i := range p.changes {
+		p.changes[i].Applied = p.changes[i].Applied && isApplied
+	}
+	return err
+}
+
+// bindRequests binds the rows' request ids. A batch may repeat a request that has failed, so such a payment never hides another one.
+func (s Store) bindRequests(ctx context.Context, all []stored) error {
+	for _, areAborted := range []bool{false, true} {
+		some := slices.DeleteFunc(slices.Clone(all), func(p stored) bool { return (p.state == contract.Aborted) != areAborted })
+		_, err := forEach(ctx, some, func(ctx context.Context, p stored) (_ struct{}, err error) {
+			for _, r := range p.rows {
+				if r.RequestID != "" && !(areAborted && s.mayHavePaid(ctx, r.RequestID)) {
+					err = cmp.Or(err, s.bind(ctx, s.key(apiRequest, r.RequestID), p.instance))
+				}
+			}
+			return struct{}{}, err
+		})
+		if err != nil {
+			return err
 		}
 	}
-	return Row{}, fmt.Errorf("the imported part %s lacks a row that is bound to it", head.Link)
+	return nil
 }
 
-func (s Store) read(ctx context.Context, key sdk.OnceKey, variables any) error {
-	view, err := s.Engine.Lookup(ctx, key)
-	if err != nil {
+func (s Store) mayHavePaid(ctx context.Context, requestID string) bool {
+	view, err := s.ByRequestID(ctx, requestID)
+	return err == nil && observer.Of(view).Status().State != contract.Aborted
+}
+
+func (s Store) bind(ctx context.Context, key sdk.OnceKey, instance int64) error {
+	return transient.Retry(ctx, func() error {
+		_, err := s.Engine.BindShared(ctx, key, instance)
 		return err
+	})
+}
+
+func (s Store) key(api, key string) sdk.OnceKey {
+	return sdk.OnceKey{Tenant: s.Tenant, API: api, Key: key}
+}
+
+// ByRequestID returns the instance of the payment with a caller's key, or sdk.ErrNotFound, or [ErrPacked].
+func (s Store) ByRequestID(ctx context.Context, key string) (sdk.InstanceView, error) {
+	if key == "" || len(key) > maxText {
+		return sdk.InstanceView{}, sdk.ErrNotFound
 	}
-	return json.Unmarshal(view.Variables, variables)
+	view, err := s.Engine.Lookup(ctx, s.key(apiRequest, key))
+	if err == nil && isHead(view) {
+		return view, ErrPacked
+	}
+	return view, err
 }

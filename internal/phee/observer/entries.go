@@ -73,6 +73,9 @@ func (p *Payment) applyClient(e sdk.JournalEntry) {
 			p.beginFlagged(paybill)
 			p.Awaited = paybill.Type
 		}
+	case isImport(e) && (e.Sequence == 1 || p.Terms.Imported != nil):
+		replace(e.Variables, &p.Terms)
+		p.Decision, p.Resolved = contract.OperatorDecision{}, contract.Status{}
 	case strings.HasPrefix(e.Name, EntryDecision):
 		replace(e.Variables, &p.Decision)
 		p.Resolved = contract.Status{}

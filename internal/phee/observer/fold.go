@@ -109,7 +109,7 @@ func Of(view sdk.InstanceView) *Payment {
 	if p := entry.WithLegs(view); p != nil {
 		return aroundLegs(p)
 	}
-	if len(view.Journal) == 0 || !Opens(view.Journal[0]) {
+	if len(view.Journal) == 0 || !Begins(view.Journal[0]) {
 		p := FromVariables(view.Variables, view.Ended)
 		if view.Stuck {
 			p.Incidents = 1
@@ -147,6 +147,7 @@ func FromVariables(variables []byte, ended bool) *Payment {
 		p.unreadable = json.Unmarshal(variables, &contract.Steps{})
 	}
 	p.Terms, p.Reported = v.Terms, v.Reported
+	p.Terms.Imported = nil // only a journal can say so
 	if p.Terms.Incoming = v.TransactionID == "" && v.Body.ID != ""; p.Terms.Incoming {
 		p.Terms.TransactionID, p.Terms.Amount, p.Terms.Tenant, p.Terms.PayeeTenant = v.Body.ID, v.Body.Amount, "", v.Tenant
 	}

@@ -34,7 +34,8 @@ const (
 
 // Replay returns the status that an ended flow of Payment Hub EE would have had as a payment of this hub. own are the tenant's jobs.
 func Replay(tenant string, own []Declaration, traces []Trace) contract.Status {
-	traces = slices.SortedStableFunc(slices.Values(traces), func(a, b Trace) int { return cmp.Or(cmp.Compare(a.At, b.At), int(a.Kind-b.Kind)) })
+	inOrder := func(a, b Trace) int { return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.Kind, b.Kind)) }
+	traces = slices.SortedStableFunc(slices.Values(traces), inOrder)
 	has := func(variable string) bool {
 		return slices.ContainsFunc(traces, func(t Trace) bool { return t.Kind == VariableSet && t.Name == variable })
 	}

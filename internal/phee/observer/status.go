@@ -66,6 +66,9 @@ func (p *Payment) byResults() contract.Status {
 	if p.unreadable != nil {
 		return doubt("", "the payment's variables cannot be read: "+p.unreadable.Error())
 	}
+	if imported := p.Terms.Imported; imported != nil {
+		return imported.Status()
+	}
 	steps := p.Steps()
 	s := steps.Status()
 	switch {

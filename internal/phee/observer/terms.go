@@ -43,6 +43,8 @@ type Terms struct {
 	Incoming bool `json:"incoming,omitempty"`
 	// Declared is nil in a payment that began before data format 9, and in one that a scheme has started.
 	Declared *Declared `json:"declared,omitempty"`
+	// Imported is set if Payment Hub EE has made the payment.
+	Imported *Imported `json:"imported,omitempty"`
 }
 
 // TermsOf returns the terms of a transfer that starts with these variables.

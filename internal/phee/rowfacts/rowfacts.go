@@ -3,12 +3,14 @@
 package rowfacts
 
 import (
+	"cmp"
 	"encoding/json"
 	"slices"
 	"strings"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/phee/observer"
 )
 
@@ -19,7 +21,11 @@ const (
 	factStatus     = "$status"     // the status by the journal
 	factOwnPayout  = "$ownPayout"  // a task of the flow's own has paid the payee
 	factCollection = "$collection" // it was ordered as a collection
+	factImported   = "$imported"   // the times that it had in Payment Hub EE
 )
+
+// ImportedReceipt is the kind of reference that an imported payment has brought along.
+const ImportedReceipt = "receipt"
 
 // withoutJournal is the status of a payment with money tasks whose journal has not reached the store.
 var withoutJournal = contract.Status{
@@ -65,6 +71,9 @@ func applyJournal(known map[string]json.RawMessage, entries []sdk.JournalEntry) 
 		}
 	}
 	p.RestoreTerms(known)
+	if p.Terms.Imported != nil {
+		noteImport(known, p.Terms)
+	}
 	if d := p.Terms.Declared; d != nil && d.Collection {
 		known[factCollection] = json.RawMessage("true")
 	}
@@ -85,6 +94,23 @@ func applyJournal(known map[string]json.RawMessage, entries []sdk.JournalEntry) 
 	}
 }
 
+// noteImport gives the facts the latest terms of an imported payment. The hub has none of its results.
+func noteImport(known map[string]json.RawMessage, t observer.Terms) {
+	i := t.Imported
+	for name, value := range map[string]any{
+		contract.VarAmount: t.Amount, contract.VarPayer: t.Payer, contract.VarPayee: t.Payee,
+		factImported: payment.OriginalTimes{CreatedAt: cmp.Or(i.StartedAt, i.EndedAt), CompletedAt: i.EndedAt},
+	} {
+		known[name], _ = json.Marshal(value) // strings and numbers only
+	}
+	if i.Receipt != "" {
+		known[factReferences], _ = json.Marshal(map[string]string{ImportedReceipt: i.Receipt})
+	}
+	for _, result := range []string{contract.VarQuote, contract.VarCredit, contract.VarBook} {
+		delete(known, result)
+	}
+}
+
 // WithResult returns the stored facts of a payment with one result replaced.
 func WithResult(facts, name string, result contract.Result) string {
 	known := map[string]json.RawMessage{}
@@ -96,7 +122,7 @@ func WithResult(facts, name string, result contract.Result) string {
 
 // foldJournal applies new entries to the facts. After a gap in the entries, the payment is read from its variables.
 func foldJournal(known map[string]json.RawMessage, entries []sdk.JournalEntry) {
-	if len(entries) == 0 || known[factJournal] == nil && !observer.Opens(entries[0]) {
+	if len(entries) == 0 || known[factJournal] == nil && !observer.Begins(entries[0]) {
 		return
 	}
 	var p observer.Payment
@@ -113,7 +139,7 @@ func foldJournal(known map[string]json.RawMessage, entries []sdk.JournalEntry) {
 	known[factStatus], _ = json.Marshal(status) // strings only
 	settled := p.Ended && status.State.Final() && p.Decision.Decision == ""
 	collected := p.Reported.Hold.Source == contract.SourceScheme // the provider's callback may still bring another amount
-	if !settled || collected {
+	if mayBeCorrected := p.Terms.Imported != nil; !settled || collected || mayBeCorrected {
 		known[factJournal], _ = json.Marshal(&p) // strings and numbers only
 	}
 }

@@ -31,7 +31,7 @@ var irrelevantSettings = []string{
 	"connectors.plaintextHosts",
 	"connectors.clients", "connectors.secrets", "connectors.http.certificates", "connectors.custom", "connectors.mail", "connectors.webhook",
 	"connectors.plaintextHosts",
-	"tenant.importedPayments", "tenant.clients", "tenant.conflictStatus", "tenant.country", "tenant.collectionKeys", "tenant.directory",
+	"tenant.clients", "tenant.conflictStatus", "tenant.country", "tenant.collectionKeys", "tenant.directory",
 	"tenant.signature", "tenant.callbacks", "tenant.accountSystem", "tenant.rails", "tenant.mojaloop", "tenant.gsma", "tenant.mpesa",
 }
 

@@ -214,10 +214,6 @@ func printParties(w io.Writer, d *ops.Transfer) {
 	if d.Details.TransferID != "" && d.Details.TransferID != d.TransactionID {
 		fmt.Fprintln(w, "paid by payment "+d.Details.TransferID)
 	}
-	if d.IsImported() {
-		fmt.Fprintf(w, "%s %s from %s to %s, for %s\n", d.Amount, d.Currency, d.Payer, d.Payee, d.Tenant)
-		return
-	}
 	if d.Request && d.Payer == "" {
 		fmt.Fprintf(w, "instance %d\n", d.InstanceKey)
 		return

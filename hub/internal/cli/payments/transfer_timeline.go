@@ -62,7 +62,7 @@ func hasID(d ops.TransferDetails, text string) bool {
 
 // print adds the timeline. If that cannot be read, the state is still printed, and marked as incomplete.
 func (s shownTransfer) print(ctx context.Context, a *kit.App) error {
-	if s.Details != nil && !s.Details.IsImported() {
+	if s.Details != nil {
 		call := kit.HTTPCall{Method: http.MethodGet, Path: "/api/v1/transfers/" + strconv.FormatInt(s.Details.InstanceKey, 10) + "/timeline"}
 		if a.CallHTTP(ctx, "payment show", call, &s.Timeline) != nil {
 			s.Incomplete = true

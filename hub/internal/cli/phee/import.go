@@ -14,8 +14,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/payhub/payhub/hub/internal/cli/kit"
-	"github.com/payhub/payhub/hub/internal/operators/backoffice"
+	"github.com/payhub/payhub/hub/internal/config"
 	"github.com/payhub/payhub/internal/phee/imported"
+	"github.com/payhub/payhub/internal/phee/observer"
 )
 
 const importName = "phee import"
@@ -23,8 +24,8 @@ const importName = "phee import"
 // importer is one run of payhub phee import.
 type importer struct {
 	*kit.App
-	tenant, zone    string
-	dryRun, correct bool
+	tenant, zone, settings string
+	dryRun, correct        bool
 }
 
 // importResult is what payhub phee import prints.
@@ -51,6 +52,7 @@ func importCommand(a *kit.App) *cobra.Command {
 	c.Flags().BoolVar(&i.dryRun, "dry-run", false, "only check the file, without a hub")
 	c.Flags().BoolVar(&i.correct, "correct", false, "let the file change payments that were imported as paid or failed")
 	c.Flags().StringVar(&i.tenant, "tenant", "", "the tenant whose database was exported")
+	c.Flags().StringVar(&i.settings, "settings", "", "the hub's payhub.yaml, for the tenant's own jobs")
 	return c
 }
 
@@ -62,12 +64,16 @@ func (i *importer) run(ctx context.Context, name string) error {
 	if err != nil {
 		return kit.Usage("--zone", err.Error(), "write a name such as Africa/Nairobi")
 	}
+	jobs, err := i.declarations()
+	if err != nil {
+		return kit.Failed(importName, "--settings: "+err.Error(), "")
+	}
 	content, err := os.Open(name)
 	if err != nil {
 		return kit.Failed(importName, err.Error(), "")
 	}
 	defer content.Close()
-	file := imported.File{Content: content, Zone: zone, Correct: i.correct}
+	file := imported.File{Content: content, Zone: zone, Correct: i.correct, Tenant: i.tenant, Jobs: jobs}
 	plan, err := imported.Check(file, func(line int, row imported.Row, why error) {
 		fmt.Fprintf(i.Err, "line %d is rejected (transaction_id %.64q): %v\n", line, row.TransactionID, why)
 	})
@@ -86,10 +92,33 @@ func (i *importer) run(ctx context.Context, name string) error {
 	return cmp.Or(i.Print(result, result.print), result.failure())
 }
 
+func (i *importer) declarations() ([]observer.Declaration, error) {
+	if i.settings == "" {
+		return nil, nil
+	}
+	loaded, err := config.Load(config.Sources{File: i.settings})
+	if err != nil {
+		return nil, err
+	}
+	for _, t := range loaded.Hub.Tenants {
+		if t.ID != i.tenant {
+			continue
+		}
+		jobs := t.Declarations()
+		for _, d := range jobs {
+			if err := d.Check(); err != nil {
+				return nil, fmt.Errorf("the declaration of %q is invalid: %w", d.Type, err)
+			}
+		}
+		return jobs, nil
+	}
+	return nil, fmt.Errorf("it has no tenant %q", i.tenant)
+}
+
 func (i *importer) send(ctx context.Context, plan *imported.Plan, file imported.File, result *importResult) error {
 	bar := progress{out: i.Raw.Err, total: plan.Rows}
 	err := plan.Send(file, func(part imported.Part) error {
-		var response backoffice.ImportedPart
+		var response imported.Report
 		call := kit.HTTPCall{Method: http.MethodPost, Path: "/api/v1/imports/" + url.PathEscape(i.tenant), Body: part, Timeout: 2 * time.Minute}
 		if err := i.CallHTTP(ctx, importName, call, &response); err != nil {
 			return err
@@ -105,7 +134,7 @@ func (i *importer) send(ctx context.Context, plan *imported.Plan, file imported.
 }
 
 // add counts what the hub reports of a part, and names each such row.
-func (r *importResult) add(w io.Writer, rows int, part backoffice.ImportedPart) {
+func (r *importResult) add(w io.Writer, rows int, part imported.Report) {
 	for _, c := range part.Changes {
 		if c.Applied {
 			r.Changed++

@@ -65,15 +65,21 @@ func (a *API) findAny(ctx context.Context, caller tenant.Tenant, id string) (Tra
 	query := journal.Search{Tenant: caller.ID, ID: id, Scope: journal.ScopeOrdered | journal.ScopeRequests}
 	found, err := journal.Find(query, func(key sdk.OnceKey) (seen, error) { return a.look(ctx, key.Tenant, key.API, key.Key) })
 	if errors.Is(err, sdk.ErrNotFound) {
-		if t, p := findImported(ctx, caller, id, a.orders.Imports.ByID); p == nil || p.status != http.StatusNotFound {
-			return t, p
-		}
 		return a.findOld(ctx, caller, id)
 	}
 	if err != nil {
 		return Transfer{}, readProblem(ctx, err, caller.Flow())
 	}
 	return found.answer, nil
+}
+
+// findForeign reads the payment that another system has made under a caller's key.
+func (a *API) findForeign(ctx context.Context, caller tenant.Tenant, key string) (Transfer, *Problem) {
+	p, err := a.orders.FindForeign(ctx, caller.ID, key)
+	if err != nil {
+		return Transfer{}, readProblem(ctx, err, caller.Flow())
+	}
+	return a.findAny(ctx, caller, p.Terms.TransactionID)
 }
 
 // lookUpOrder returns the instance of a payment that a tenant's caller has ordered.

@@ -59,7 +59,7 @@ func (a *API) txnState(r *http.Request) (shown reply) {
 		}
 	}
 	if p != nil && p.status == http.StatusNotFound && kind != "refunds" {
-		t, p = findImported(r.Context(), caller, callerID, a.orders.Imports.ByRequestID)
+		t, p = a.findForeign(r.Context(), caller, callerID)
 	}
 	if p != nil && p.status == http.StatusNotFound {
 		if kind != "transactionsReq" {

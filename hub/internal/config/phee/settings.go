@@ -72,7 +72,8 @@ func (s Settings) Declarations() (all []observer.Declaration) {
 
 // Declares reports whether the hub knows what the jobs of a type do in a tenant's payments.
 func (s Settings) Declares(tenant, jobType string) bool {
-	return observer.Terms{Tenant: tenant, Declared: &observer.Declared{Jobs: s.Declarations(), Connectors: s.PaymentHubEE.Enabled}}.Declares(jobType)
+	declared := &observer.Declared{Jobs: s.Declarations(), Connectors: s.PaymentHubEE.Enabled}
+	return observer.Terms{Tenant: tenant, Declared: declared}.Declares(jobType)
 }
 
 // Dialect returns the forms of Payment Hub EE, without a time zone.

@@ -48,9 +48,6 @@ type Tenant struct {
 	DefaultPayee string `koanf:"defaultPayee" setting:"public"`
 	// ConflictStatus is the HTTP status for an idempotency key reused with a different request: 409 (the default) or 400.
 	ConflictStatus int `koanf:"conflictStatus" setting:"public"`
-	// ImportedPayments lets payhub phee import bring its payments from Payment Hub EE. Each new request is then compared with them, so
-	// keep it for engine.idempotency.retention after the last import.
-	ImportedPayments bool `koanf:"importedPayments" setting:"public"`
 	// LatePolicy handles a success that arrives after its payment ended: book, reverse or operator (the default).
 	LatePolicy contract.LatePolicy `koanf:"latePolicy" setting:"public"`
 	// Country, such as KE, gives national phone numbers in all orders their calling code: 0712000112 is read as 254712000112.

@@ -171,7 +171,7 @@ func (a *API) problem(r *http.Request, err error) *Problem {
 	var p *Problem
 	code := status.Code(err)
 	switch {
-	case errors.As(asProblem(a.imports.explain(r, err)), &p):
+	case errors.As(asProblem(err), &p):
 		return p
 	case errors.Is(err, ops.ErrNotFound), errors.Is(err, sdk.ErrNotFound):
 		return refuse(http.StatusNotFound, "the operations store lags slightly: retry in a second, or check the id", "%s was not found", r.URL.Path)

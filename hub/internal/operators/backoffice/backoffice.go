@@ -61,10 +61,11 @@ const DefaultTimeout = 12 * time.Second
 
 // PaymentParts start and judge payments. They are nil on a node without tenants.
 type PaymentParts struct {
-	Refunds payments.Refunds
-	Intake  *intake.Service
-	Client  *sdk.Client
-	Drafter Drafter
+	Refunds  payments.Refunds
+	Intake   *intake.Service
+	Client   *sdk.Client
+	Drafter  Drafter
+	Importer Importer
 	// Suspense returns a tenant's suspense account for a currency, or "".
 	Suspense func(tenant string, currency money.Currency) string
 	// Systems finds a tenant's account system.
@@ -97,20 +98,20 @@ type AdminParts struct {
 
 // API serves the endpoints. Make one with [New].
 type API struct {
-	store   *ops.Store
-	engine  action.Engine
-	actions *action.Service
-	kinds   kinds
-	work    *work.Board
-	drafter Drafter
-	cluster func(context.Context) Cluster
-	doctor  func(context.Context, *Cluster) Diagnosis
-	gate    Gate
-	log     *slog.Logger
-	now     func() time.Time
-	timeout time.Duration
-	tenants []string
-	imports importedPayments
+	store    *ops.Store
+	engine   action.Engine
+	actions  *action.Service
+	kinds    kinds
+	work     *work.Board
+	drafter  Drafter
+	importer Importer
+	cluster  func(context.Context) Cluster
+	doctor   func(context.Context, *Cluster) Diagnosis
+	gate     Gate
+	log      *slog.Logger
+	now      func() time.Time
+	timeout  time.Duration
+	tenants  []string
 	maskers
 
 	listeners chan struct{} // as many as there are listeners to events
@@ -132,12 +133,9 @@ func New(d Dependencies) (*API, error) {
 	d.Log = slog.New(sdk.Masking(d.Log.Handler(), "id", "by"))
 	a := &API{
 		store: d.Store, engine: d.Engine, actions: action.New(d.Dependencies), drafter: d.Payments.Drafter, cluster: d.Cluster, doctor: d.Doctor,
-		gate: d.Gate, log: d.Log, now: d.Now, timeout: d.Timeout, tenants: d.Tenants,
+		gate: d.Gate, log: d.Log, now: d.Now, timeout: d.Timeout, tenants: d.Tenants, importer: d.Payments.Importer,
 		maskers:   maskers{secrets: mask.Secrets(true), personal: mask.Personal(true, d.MaskFields)},
 		listeners: make(chan struct{}, maxListeners), ending: make(chan struct{}),
-	}
-	if d.Payments.Intake != nil {
-		a.imports.Store = d.Payments.Intake.Imports
 	}
 	a.kinds = declareKinds(d, a.actions)
 	k := a.kinds

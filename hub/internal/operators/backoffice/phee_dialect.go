@@ -50,9 +50,6 @@ const storeLag = 2 * time.Second
 func (a *pheeAPI) list(r *request, f ops.TransferFilter, page ops.Page, deadline <-chan struct{}) (ops.List[ops.Transfer], error) {
 	for {
 		found, err := a.store.TransfersAndCollections(r.Context(), f, page)
-		if err == nil {
-			err = a.imports.fill(r.Context(), &found, f, page)
-		}
 		if err != nil || len(found.Items) > 0 || !r.inDialect || f.TransactionID+f.Reference == "" {
 			return found, err
 		}

@@ -13,7 +13,6 @@ type pheeAPI struct {
 	maskers
 	store   *ops.Store
 	tenants *tenant.Directory // nil on a node without tenants
-	imports importedPayments
 }
 
 // pheeTransfers serves GET /api/v1/transfers in the form of Payment Hub EE's operations-app.

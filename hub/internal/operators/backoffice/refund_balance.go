@@ -51,7 +51,7 @@ func (r *paymentRecord) addBalanceWithoutLegs(t ops.Transfer) {
 	if err != nil {
 		return
 	}
-	refunded, allowed := money.Amount{Currency: left.Currency}, t.State == string(contract.Committed)
+	refunded, allowed := money.Amount{Currency: left.Currency}, t.State == string(contract.Committed) && !t.Imported
 	for _, refund := range r.Refunds {
 		if refund.State == contract.Aborted {
 			continue

@@ -42,7 +42,7 @@ type subjects struct {
 
 func (a *API) subjects() (s subjects) {
 	k := a.kinds
-	s.phee = &pheeAPI{store: a.store, maskers: a.maskers, tenants: k.places.Tenants, imports: a.imports}
+	s.phee = &pheeAPI{store: a.store, maskers: a.maskers, tenants: k.places.Tenants}
 	s.inbox = &inboxAPI{store: a.store}
 	s.transfers = &transferAPI{store: a.store, engine: a.engine, log: a.log, maskers: a.maskers, phee: s.phee}
 	s.transfers.payments, s.transfers.rails, s.transfers.keys = k.payments, k.places.Rails, k.admin

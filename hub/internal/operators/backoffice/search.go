@@ -35,12 +35,7 @@ func (a *API) search(r *request) (any, error) {
 			}
 		}
 	}
-	if err := addSequels(ctx, a.store, pointersTo(found.Transfers)...); err != nil || len(found.Transfers) > 0 {
-		return found, err
-	}
-	id := strings.TrimSpace(text)
-	old, err := a.imports.find(ctx, "", id, id)
-	found.Transfers = append(found.Transfers, old...)
+	err = addSequels(ctx, a.store, pointersTo(found.Transfers)...)
 	return found, err
 }
 

@@ -87,9 +87,6 @@ func (a *transferAPI) showRecord(r *request) (any, error) {
 	detail := shown.(TransferDetail)
 	t := detail.Transfer
 	record := paymentRecord{Refunds: []recordedRefund{}, Callbacks: []recordedCallback{}, Journal: []sdk.JournalEntry{}}
-	if t.IsImported() {
-		return record, nil
-	}
 	if !t.Request {
 		if record.Refunds, err = refundsOf(r.Context(), a.store, t); err != nil {
 			return nil, err

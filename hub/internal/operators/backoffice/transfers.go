@@ -53,10 +53,7 @@ func (a *transferAPI) listTransfers(r *request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := addSequels(r.Context(), a.store, pointersTo(found.Items)...); err != nil {
-		return nil, err
-	}
-	err = a.phee.imports.fill(r.Context(), &found, f, q.page)
+	err = addSequels(r.Context(), a.store, pointersTo(found.Items)...)
 	return found, err
 }
 

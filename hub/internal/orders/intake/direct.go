@@ -130,7 +130,7 @@ func (s *Service) holdKey(ctx context.Context, o Order, paid sdk.OnceKey) error 
 	if err := s.CheckRecovered(ctx); err != nil || o.Key == "" {
 		return err
 	}
-	if err := s.checkNotImported(ctx, o.Envelope); err != nil {
+	if err := s.checkNotForeign(ctx, o.Envelope); err != nil {
 		return err
 	}
 	id, err := s.idFor(ctx, o.Tenant.ID, o.API, o.Key)

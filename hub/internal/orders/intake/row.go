@@ -17,6 +17,9 @@ import (
 // StartRow implements [batch.Starter]. The row was validated when its batch was accepted.
 func (s *Service) StartRow(ctx context.Context, tenantID string, order contract.BatchOrder, row contract.BatchRow) error {
 	r, err := s.routeRow(tenantID, order, row)
+	if err == nil {
+		r, err = s.unlessForeign(ctx, r, row.RequestID)
+	}
 	if err != nil {
 		return err
 	}

@@ -19,7 +19,6 @@ import (
 	"github.com/payhub/payhub/hub/internal/records/refund"
 	"github.com/payhub/payhub/hub/internal/rules/directory"
 	"github.com/payhub/payhub/hub/internal/rules/hooks"
-	"github.com/payhub/payhub/internal/phee/imported"
 	"github.com/payhub/payhub/internal/platform/retry"
 )
 
@@ -44,7 +43,8 @@ type Service struct {
 	Directories directory.Set
 	// Archive has the payments that have left the engine. It may be nil.
 	Archive *archive.Archive
-	Imports imported.Store
+	// Foreign may be nil.
+	Foreign ForeignKeys
 	Now     func() time.Time
 	Log     *slog.Logger
 	// JobWait is how long accepted payments may wait for workers before new ones are rejected; 0 is no limit.

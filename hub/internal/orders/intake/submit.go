@@ -35,7 +35,7 @@ func (s *Service) Submit(ctx context.Context, o Order) (Accepted, error) {
 }
 
 func (s *Service) submit(ctx context.Context, given Order) (Accepted, error) {
-	if err := s.checkNotImported(ctx, given.Envelope); err != nil {
+	if err := s.checkNotForeign(ctx, given.Envelope); err != nil {
 		return Accepted{}, err
 	}
 	o, err := s.resolved(ctx, given)

@@ -39,6 +39,9 @@ func (r Reader) Read(ctx context.Context, s *intake.Service, key sdk.OnceKey, vi
 		}
 	}
 	endedAt := view.EndedAt
+	if imported := paid.Terms.Imported; imported != nil && imported.EndedAt != 0 {
+		endedAt = time.UnixMilli(imported.EndedAt)
+	}
 	if view.Ended && (status.State == contract.Aborted || status.State == contract.InDoubt) {
 		now, err := late.Read(ctx, s.Engine, key.Tenant, key.Key, view, status)
 		switch {

@@ -12,6 +12,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/clients/api"
 	"github.com/payhub/payhub/hub/internal/operators/recovery"
+	"github.com/payhub/payhub/hub/internal/phee/imports"
 	"github.com/payhub/payhub/hub/internal/records/archive"
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/payment"
@@ -32,6 +33,9 @@ type recoverer struct {
 func (r recoverer) Recover(ctx context.Context, t ops.Transfer) (result recovery.Result, err error) {
 	if t.Payment != nil && t.Payment.Inferred == nil {
 		return r.next.Recover(ctx, t)
+	}
+	if t.Imported {
+		return imports.Recover(ctx, r.Session, t)
 	}
 	stopped, err := r.wasStopped(ctx, t)
 	if stopped {

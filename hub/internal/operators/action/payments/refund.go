@@ -56,6 +56,9 @@ func (k *Kinds) planRefund(ctx context.Context, _ action.Caller, r RefundOrder) 
 		if err != nil {
 			return action.Plan{}, err
 		}
+		if t.Imported {
+			return action.Plan{}, action.Conflict("pay the money back with a new payment", "the payment is imported, so payhub cannot refund it")
+		}
 		if k.checkAdjustable(t) == nil {
 			from, err := k.toRefund(ctx, t, r.Holder)
 			if err != nil {
