@@ -5,9 +5,6 @@ import { language, named, t } from './texts/index.svelte';
 /** What names a payment. One that a scheme brought shares its transaction id with the payer's side of it, when that is here too. */
 export const idOf = (x: Transfer) => (x.tenantId ? x.transactionId : x.processInstanceKey);
 
-/** Whether a payment is one of Payment Hub EE's. It has no flow, no postings and no history here. */
-export const isImported = (x: Transfer): boolean => x.processInstanceKey === '0';
-
 /** The decimals of a currency by ISO 4217, which a browser's own table does not always follow. */
 export function decimals(currency: string): number {
   if (/^(BIF|CLP|DJF|GNF|ISK|JPY|KMF|KRW|PYG|RWF|UGX|VND|VUV|XAF|XOF|XPF)$/.test(currency)) return 0;

@@ -7,8 +7,7 @@
   import Flow from '../flow/Flow.svelte';
   import Legs from '../flow/Legs.svelte';
   import Money from '../flow/Money.svelte';
-  import { nextStepOf, sentenceOf } from '../facts';
-  import { amount, duration, hasFee, idOf, isImported, isPhone, isReturnOfPayout, legName, nameOf, party, shownState, words } from '../format';
+  import { amount, duration, hasFee, idOf, isPhone, isReturnOfPayout, legName, nameOf, party, shownState, words } from '../format';
   import { load } from '../load.svelte';
   import ActButton from '../parts/ActButton.svelte';
   import ActionRows from '../parts/ActionRows.svelte';
@@ -84,16 +83,14 @@
         </div>
         <div class="row acts">
           {#if open(x).length}<ActButton class="main" data-key="r" aria-keyshortcuts="r" act={retry(x)} done={payment.again}>{t('act.retry')}</ActButton>{/if}
-          {#if x.state === 'IN_DOUBT' && !isImported(x) || pendingOperation(x)}<ActButton class={{ main: x.state === 'IN_DOUBT' && !open(x).length }} data-key="d" aria-keyshortcuts="d" act={decide(x)} done={payment.again}>{t('act.decide')}</ActButton>{/if}
+          {#if x.state === 'IN_DOUBT' || pendingOperation(x)}<ActButton class={{ main: x.state === 'IN_DOUBT' && !open(x).length }} data-key="d" aria-keyshortcuts="d" act={decide(x)} done={payment.again}>{t('act.decide')}</ActButton>{/if}
           {#if x.details?.legs?.some(l => l.id === 'payee' && l.role === 'suspense')}<SuspenseActions transfer={x} done={payment.again} />
           {:else if record.data?.refundable}<ActButton act={refund(x, record.data!)} done={() => { payment.again(); record.again(); }}>{t('act.refund')}</ActButton>{/if}
           {#if runs(x)}<ActButton act={cancel(x.processInstanceKey, subject(x), stop)} done={payment.again}>{t(stop)}</ActButton>{/if}
         </div>
       </header>
 
-      {#if isImported(x)}
-        <section class="why" aria-label={t('payment.why')}><p>{sentenceOf({ code: 'imported' })}</p><p>{nextStepOf({ code: 'imported' })}</p></section>
-      {:else if open(x).length || summary?.reasonCode || (x.reason && ['ABORTED', 'REJECTED', 'IN_DOUBT'].includes(x.state))}
+      {#if open(x).length || summary?.reasonCode || (x.reason && ['ABORTED', 'REJECTED', 'IN_DOUBT'].includes(x.state))}
         <section class={['why', { stuck: open(x).length }]} aria-label={t('payment.why')}>
           <h2>{open(x).length ? t('payment.why.stuck') : t('payment.why')}</h2>
           {#each open(x) as i (i.incidentKey)}
@@ -146,7 +143,7 @@
             {#if x.details?.startedBy}<dt>{t('payment.startedBy')}</dt><dd><a class="mono wrap" href={to('/payments/' + part(x.details.startedBy))}>{x.details.startedBy}</a></dd>{/if}
             {#if x.details?.returnOf}<dt>{t('payment.returnOf')}</dt><dd><a class="mono wrap" href={to('/payments/' + part(x.details.returnOf))}>{x.details.returnOf}</a></dd>{/if}
             {#if x.details?.quoteId}<dt>{t('payment.quote')}</dt><dd><Id value={x.details.quoteId} what={t('payment.quote')} /></dd>{/if}
-            {#if !isImported(x)}<dt>{t('payment.instance')}</dt><dd><a class="mono" href={to('/instances/' + x.processInstanceKey)}>{x.processInstanceKey}</a></dd>{/if}
+            <dt>{t('payment.instance')}</dt><dd><a class="mono" href={to('/instances/' + x.processInstanceKey)}>{x.processInstanceKey}</a></dd>
             {#if x.details?.failedAttempts}<dt>{t('payment.attempts')}</dt><dd>{x.details.failedAttempts}</dd>{/if}
           </dl>
         </div>
@@ -157,42 +154,40 @@
       {#if x.details?.returns?.length}<Returns returns={x.details.returns} />{/if}
       {#if record.data?.refunds.length}<Refunds record={record.data} currency={x.currency} />{/if}
 
-      {#if !isImported(x)}
-        {#if !x.request}
-        <section class="card"><header><h2>{t('money')}</h2></header>
-          <Money transfer={x} />
-          {#if x.details?.legs?.length}<Legs legs={x.details.legs} {isBack} />{/if}
-          {#if x.details?.movements?.length}
-            <details><summary>{t('money.movements')} <span class="count">{x.details.movements.length}</span></summary>
-              <div class="scroll"><table class="folds">
-                <thead><tr><th>{t('money.operation')}</th><th>{t('money.ledger')}</th><th>{t('money.outcome')}</th><th>{t('money.reference')}</th><th>{t('money.key')}</th></tr></thead>
-                <tbody>{#each x.details.movements as m, i (i)}
-                  <tr><td><strong>{named('operation', m.operation)}</strong>{#if m.leg}{' '}<span class="soft">{legName(m.leg)}</span>{/if}</td><td>{m.tenantId}{m.rail ? ` / ${m.rail}` : ''}</td><td class="wide">{#if m.state}<Badge kind="progress" value={m.state} />{:else}<Badge kind="outcome" value={m.outcome || 'open'} />{/if} <span class="soft small wrap">{reasonOf(m.code)}</span><Technical texts={[m.reason]} /></td>
-                    <td>{#if m.reference && m.reference !== m.key}<Id value={m.reference} what={t('money.reference')} />{/if}</td><td class="wide key">{#if m.key}<Id value={m.key} what={t('money.key')} />{/if}</td></tr>
-                {/each}</tbody>
-              </table></div>
-            </details>
-          {/if}
-        </section>
+      {#if !x.request}
+      <section class="card"><header><h2>{t('money')}</h2></header>
+        <Money transfer={x} />
+        {#if x.details?.legs?.length}<Legs legs={x.details.legs} {isBack} />{/if}
+        {#if x.details?.movements?.length}
+          <details><summary>{t('money.movements')} <span class="count">{x.details.movements.length}</span></summary>
+            <div class="scroll"><table class="folds">
+              <thead><tr><th>{t('money.operation')}</th><th>{t('money.ledger')}</th><th>{t('money.outcome')}</th><th>{t('money.reference')}</th><th>{t('money.key')}</th></tr></thead>
+              <tbody>{#each x.details.movements as m, i (i)}
+                <tr><td><strong>{named('operation', m.operation)}</strong>{#if m.leg}{' '}<span class="soft">{legName(m.leg)}</span>{/if}</td><td>{m.tenantId}{m.rail ? ` / ${m.rail}` : ''}</td><td class="wide">{#if m.state}<Badge kind="progress" value={m.state} />{:else}<Badge kind="outcome" value={m.outcome || 'open'} />{/if} <span class="soft small wrap">{reasonOf(m.code)}</span><Technical texts={[m.reason]} /></td>
+                  <td>{#if m.reference && m.reference !== m.key}<Id value={m.reference} what={t('money.reference')} />{/if}</td><td class="wide key">{#if m.key}<Id value={m.key} what={t('money.key')} />{/if}</td></tr>
+              {/each}</tbody>
+            </table></div>
+          </details>
         {/if}
-
-        <PaymentTimeline {story} />
-
-        <section class="card"><header><h2>{t('payment.actions')}</h2></header>
-          {#if x.actions.length}<ActionRows actions={x.actions} />{:else}<p class="pad soft">{t('payment.actions.none')}</p>{/if}
-        </section>
-        {#if record.data?.callbacks.length}<Callbacks record={record.data} />{/if}
-
-        <section class="card"><header><h2>{t('flow')}</h2>
-          {#if x.instances.length > 1}
-            <div class="row" role="group" aria-label={t('flow.instances')}>{#each x.instances as i (i.processInstanceKey)}<button type="button" class="plain small" aria-pressed={shown(x) === i.processInstanceKey} onclick={() => { picked = i.processInstanceKey; }}>{words(i.processDefinitionId)}{#if i.hasIncident}<span class="bad"> !</span>{/if}</button>{/each}</div>
-          {/if}
-        </header>
-          {#key shown(x)}<Flow instance={shown(x)} change={may(`POST /api/v1/instances/${shown(x)}/variables`, tenants()) ? v => ask(change(shown(x), v), payment.again) : undefined} known />{/key}
-        </section>
-
-        {#if record.data && !x.request}<Journal record={record.data} />{/if}
+      </section>
       {/if}
+
+      <PaymentTimeline {story} />
+
+      <section class="card"><header><h2>{t('payment.actions')}</h2></header>
+        {#if x.actions.length}<ActionRows actions={x.actions} />{:else}<p class="pad soft">{t('payment.actions.none')}</p>{/if}
+      </section>
+      {#if record.data?.callbacks.length}<Callbacks record={record.data} />{/if}
+
+      <section class="card"><header><h2>{t('flow')}</h2>
+        {#if x.instances.length > 1}
+          <div class="row" role="group" aria-label={t('flow.instances')}>{#each x.instances as i (i.processInstanceKey)}<button type="button" class="plain small" aria-pressed={shown(x) === i.processInstanceKey} onclick={() => { picked = i.processInstanceKey; }}>{words(i.processDefinitionId)}{#if i.hasIncident}<span class="bad"> !</span>{/if}</button>{/each}</div>
+        {/if}
+      </header>
+        {#key shown(x)}<Flow instance={shown(x)} change={may(`POST /api/v1/instances/${shown(x)}/variables`, tenants()) ? v => ask(change(shown(x), v), payment.again) : undefined} known />{/key}
+      </section>
+
+      {#if record.data && !x.request}<Journal record={record.data} />{/if}
       <p class="soft small">{t('payment.command')} <code class="wrap">payhub payment show {idOf(x)}</code></p>
     </div>
   {/snippet}

@@ -57,8 +57,6 @@ export const factsEn = {
   'fact.refunded-before.next': 'Enter the amount that is left.',
   'fact.old-flow': 'The payment has run a flow that records no debits and credits.',
   'fact.old-flow.next': 'Refund it, or make a new payment.',
-  'fact.imported': 'The payment is imported from Payment Hub EE, so payhub cannot act on it.',
-  'fact.imported.next': 'To change its status, import its row again with another outcome.',
   'fact.lacks-funds': '{who} has only {before} available, and this takes {amount}.',
   'fact.lacks-funds.short': '{who} cannot cover {amount}.',
   'fact.lacks-funds.next': 'Enter a smaller amount, or wait until the account has the money.',

@@ -58,8 +58,6 @@ export const factsFr: Record<keyof typeof factsEn, string> = {
   'fact.refunded-before.next': 'Saisissez le montant restant.',
   'fact.old-flow': 'Le paiement a suivi un flux qui n’enregistre ni débits ni crédits.',
   'fact.old-flow.next': 'Remboursez-le, ou faites un nouveau paiement.',
-  'fact.imported': 'Le paiement est importé de Payment Hub EE : payhub ne peut pas agir dessus.',
-  'fact.imported.next': 'Pour changer son statut, importez de nouveau sa ligne avec un autre résultat.',
   'fact.lacks-funds': '{who} ne dispose que de {before}, alors qu’il faut {amount}.',
   'fact.lacks-funds.short': '{who} ne peut pas couvrir {amount}.',
   'fact.lacks-funds.next': 'Saisissez un montant plus faible, ou attendez que le compte soit approvisionné.',
