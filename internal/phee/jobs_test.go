@@ -21,8 +21,8 @@ import (
 	"github.com/payhub/payhub/internal/phee"
 	pheegsma "github.com/payhub/payhub/internal/phee/gsma"
 	"github.com/payhub/payhub/internal/phee/mojaloop"
+	"github.com/payhub/payhub/internal/phee/shape"
 	"github.com/payhub/payhub/internal/sim/fineractdouble"
-	"github.com/payhub/payhub/internal/sim/switchsim"
 	"github.com/payhub/payhub/internal/testkit/fineracttest"
 	"github.com/payhub/payhub/internal/testkit/ledgertest"
 )
@@ -48,6 +48,55 @@ func (p *post) CreateOnce(_ context.Context, once sdk.Once) (sdk.Instance, bool,
 	defer p.Unlock()
 	p.starts = append(p.starts, once)
 	return sdk.Instance{}, true, nil
+}
+
+// notingScheme notes each request as a message. It rejects every transfer, and then knows none.
+type notingScheme struct{ *post }
+
+func (s notingScheme) note(ctx context.Context, request, id string) error {
+	_, err := s.Receive(ctx, contract.Inbound{Name: request, Key: id})
+	return err
+}
+
+func (s notingScheme) RequestParty(ctx context.Context, r mojaloop.PartyRequest) error {
+	return s.note(ctx, "GET /parties", r.Party.ID)
+}
+
+func (s notingScheme) AnswerParty(ctx context.Context, a mojaloop.PartyAnswer) error {
+	return s.note(ctx, "PUT /parties", a.ID.ID)
+}
+
+func (s notingScheme) RequestQuote(ctx context.Context, r mojaloop.QuoteRequest) error {
+	return s.note(ctx, "POST /quotes", r.TransactionID)
+}
+
+func (s notingScheme) AnswerQuote(ctx context.Context, a mojaloop.QuoteAnswer) (contract.SchemeResult, error) {
+	var request struct{ QuoteID string }
+	return contract.SchemeResult{}, errors.Join(json.Unmarshal(a.Request, &request), s.note(ctx, "PUT /quotes", request.QuoteID))
+}
+
+func (notingScheme) PrepareTransfer(context.Context, mojaloop.TransferRequest) error {
+	return &mojaloop.Refusal{Information: shape.ErrorOf("3100", "the quote has no packet")}
+}
+
+func (s notingScheme) AnswerTransfer(ctx context.Context, a mojaloop.TransferAnswer) error {
+	return s.note(ctx, "PUT /transfers", a.Tenant)
+}
+
+func (notingScheme) AskTransfer(context.Context, string, string) contract.Result {
+	return contract.Result{Outcome: contract.None, Source: shape.SourceScheme}
+}
+
+func (s notingScheme) RequestTransaction(ctx context.Context, r mojaloop.TransactionRequest) error {
+	return s.note(ctx, "POST /transactionRequests", r.TransactionID)
+}
+
+func (s notingScheme) AnswerTransaction(ctx context.Context, a mojaloop.TransactionAnswer) error {
+	return s.note(ctx, "PUT /transactionRequests", a.TransactionID)
+}
+
+func (s notingScheme) RegisterParty(ctx context.Context, _ string, party contract.Party, _ string) error {
+	return s.note(ctx, "POST /participants", party.ID)
 }
 
 // wallets is a mobile money provider that has one wallet.
@@ -114,15 +163,38 @@ var cases = []struct {
 	{"account-lookup", vars(channelRequest, `,"payeeTenantId":"blue"`), `{"payeeAccountStatusRetry":1}`, "account-lookup t-1"},
 	{"interop-party-registration-blue", `{"tenantId":"blue","partyIdType":"MSISDN","partyId":"27713803912","account":"blue-1"}`, `{"interopRegistrationFailed":false,"accountCurrency":"USD"}`, ""},
 	{"interop-party-registration-blue", `{"tenantId":"blue","partyIdType":"MSISDN","partyId":"27713803912","account":"blue-2"}`, `{"interopRegistrationFailed":true}`, ""},
-	{"party-registration-oracle-blue", `{"tenantId":"blue","partyIdType":"MSISDN","partyId":"5","accountCurrency":"USD"}`, `{}`, ""},
-	{"party-lookup-request-green", vars(channelRequest, ""), `{"partyLookupRetryCount":1,"initiatorFspId":"green"}`, ""},
-	{"quote-green", vars(channelRequest, `,"partyLookupFspId":"blue","quoteRetryCount":1`), `{"quoteRetryCount":2,"quoteId":"` + mojaloop.QuoteID("t-1") + `"}`, ""},
+	{
+		"party-registration-oracle-blue",
+		`{"tenantId":"blue","partyIdType":"MSISDN","partyId":"5","accountCurrency":"USD"}`,
+		`{}`, "POST /participants 5",
+	},
+	{
+		"party-lookup-request-green", vars(channelRequest, ""),
+		`{"partyLookupRetryCount":1,"initiatorFspId":"green"}`, "GET /parties 27713803912",
+	},
+	{
+		"quote-green", vars(channelRequest, `,"partyLookupFspId":"blue","quoteRetryCount":1`),
+		`{"quoteRetryCount":2,"quoteId":"` + mojaloop.QuoteID("t-1") + `"}`, "POST /quotes t-1",
+	},
 	{"send-transfer-request-green", vars(channelRequest, `,"partyLookupFspId":"blue","payeeQuoteResponse":"{}"`), `{"transferRetryCount":1}`, "transfer-response t-1"},
 	{"payer-request-confirm-green", vars(channelRequest, ""), `{"payerConfirmed":true}`, "accept-quote t-1"},
-	{"party-lookup-local-response-blue", `{"tenantId":"blue","partyIdType":"MSISDN","partyId":"27713803912","payeePartyResponse":"{}","initiatorFspId":"green"}`, `{}`, ""},
-	{"payee-quote-response-blue", `{"tenantId":"blue","quoteSwitchRequest":"` + quoteRequest + `","localQuoteResponse":"{}"}`, `{}`, "quote-callback q-1"},
-	{"transaction-request-green", vars(channelRequest, `,"partyLookupFspId":"blue"`), `{"transactionRequestRetryCount":1}`, ""},
-	{"send-transaction-state-response-blue", `{"tenantId":"blue","transactionId":"t-1","initiatorFspId":"green"}`, `{}`, "transaction-request t-1"},
+	{
+		"party-lookup-local-response-blue",
+		`{"tenantId":"blue","partyIdType":"MSISDN","partyId":"27713803912","payeePartyResponse":"{}","initiatorFspId":"green"}`,
+		`{}`, "PUT /parties 27713803912",
+	},
+	{
+		"payee-quote-response-blue", `{"tenantId":"blue","quoteSwitchRequest":"` + quoteRequest + `","localQuoteResponse":"{}"}`,
+		`{}`, "PUT /quotes q-1",
+	},
+	{
+		"transaction-request-green", vars(channelRequest, `,"partyLookupFspId":"blue"`),
+		`{"transactionRequestRetryCount":1}`, "POST /transactionRequests t-1",
+	},
+	{
+		"send-transaction-state-response-blue", `{"tenantId":"blue","transactionId":"t-1","initiatorFspId":"green"}`,
+		`{}`, "PUT /transactionRequests t-1",
+	},
 	{"validate-transactional-data", vars(channelRequest, ""), `{"isTxnValid":true}`, ""},
 	{"validate-transactional-data", vars(`{\"amount\":{\"amount\":\"0\",\"currency\":\"USD\"}}`, ""), `{"isTxnValid":false}`, ""},
 	{"send-error-to-channel", `{"transactionId":"t-1"}`, `{"payeeLookup":{"outcome":"rejected","code":"TIMEOUT","reason":"the payee lookup got no response","source":"timer"}}`, ""},
@@ -225,9 +297,8 @@ func bench(t *testing.T) ([]sdk.Handler, *post) {
 	systems["lender"] = lender.System()
 	mail := &post{}
 	in := &mojaloop.Inbound{Inbox: mail, Engine: mail}
-	scheme := switchsim.New(in, func(context.Context, contract.Party) (string, bool) { return "blue", true })
 	return phee.Handlers(phee.Parts{
-		Tenants: []string{"green", "blue"}, Inbox: mail, Scheme: scheme, Inbound: in, Engine: &sdktest.Keys{}, Mocks: true,
+		Tenants: []string{"green", "blue"}, Inbox: mail, Scheme: notingScheme{mail}, Inbound: in, Engine: &sdktest.Keys{}, Mocks: true,
 		Systems:   func(tenant string) (ams.System, bool) { s, ok := systems[tenant]; return s, ok },
 		Providers: func(tenant string) (pheegsma.Provider, bool) { return wallets{}, tenant == "green" },
 	}), mail

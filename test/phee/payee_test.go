@@ -12,7 +12,6 @@ import (
 	"github.com/payhub/payhub/internal/phee"
 	"github.com/payhub/payhub/internal/phee/mojaloop"
 	"github.com/payhub/payhub/internal/phee/shape"
-	"github.com/payhub/payhub/internal/sim/switchsim"
 	"github.com/payhub/payhub/internal/testkit"
 )
 
@@ -51,7 +50,7 @@ func TestBPayeeQuoteTransfer(t *testing.T) {
 		}, scheme: shape.StateCommitted},
 		{row: row{
 			name: "the scheme is told again until it has heard", end: endPaid, state: contract.Committed, money: paid,
-			prepare: script(switchsim.PutTransfers, switchsim.Unreachable),
+			prepare: script(putTransfers, unreachable),
 		}, scheme: shape.StateCommitted},
 		{row: row{
 			name: "the account is closed when the transfer comes: the scheme is told, and the payer gets the money back", end: endNotPaid, state: contract.Aborted, money: untouched,
@@ -63,7 +62,7 @@ func TestBPayeeQuoteTransfer(t *testing.T) {
 		}},
 		{row: row{
 			name: "the payer's institution calls the quote off", end: endQuoteError, state: contract.Aborted, money: untouched,
-			prepare: script(switchsim.PutQuotes, switchsim.Lost),
+			prepare: script(putQuotes, lost),
 			then: func(p *payment) {
 				p.at("ExclusiveGateway_0njdior", 1)
 				e := shape.ErrorOf("4100", "the payer rejected the terms")
@@ -77,7 +76,7 @@ func TestBPayeeQuoteTransfer(t *testing.T) {
 			// Nothing was held or moved here. What the payee's flow cannot know at this end is whether a transfer is still on its
 			// way, so the state stays in doubt; the inbox refuses it when it comes.
 			name: "no transfer comes in time", end: endNoTransfer, state: contract.InDoubt, money: heldOnly,
-			prepare: script(switchsim.PostTransfers, switchsim.Lost),
+			prepare: script(postTransfers, lost),
 			then: func(p *payment) {
 				p.at("ExclusiveGateway_0njdior", 1)
 				p.payer.at(waitsForTransfer, 1)
@@ -97,7 +96,7 @@ func TestBPayeeQuoteTransfer(t *testing.T) {
 			payee.at(r.end, 1)
 			testkit.Eventually(t, "the end of the payer's side", func() bool { return r.end == endNoTransfer || payer.view().Ended })
 			payee.ends(r.end, r.state, r.money)
-			if got := s.scheme.State(payer.id); got != r.scheme {
+			if got := s.scheme.state(payer.id); got != r.scheme {
 				t.Errorf("the switch has the transfer as %q, want %q", got, r.scheme)
 			}
 		})
@@ -114,7 +113,7 @@ func TestBUnknownCreditIsNotAnswered(t *testing.T) {
 	payee := s.pay(flowA, nil).payee()
 	testkit.Eventually(t, "the incident", func() bool { return payee.view().Stuck })
 	payee.is(contract.InDoubt, credited)
-	if got := s.scheme.State(payee.id); got != shape.StateReserved {
+	if got := s.scheme.state(payee.id); got != shape.StateReserved {
 		t.Errorf("the switch was told %s", got)
 	}
 }
@@ -122,22 +121,13 @@ func TestBUnknownCreditIsNotAnswered(t *testing.T) {
 // A transfer that is not of the quoted amount is refused: nobody is credited, and the payer's money comes back.
 func TestBTransferOfAnotherAmountIsRefused(t *testing.T) {
 	t.Parallel()
-	s := newStage(t, nil, flowsOfA...)
-	in := &mojaloop.Inbound{Inbox: inbox{s.client}, Engine: s.client}
-	body := []byte(`{"quoteId":"q-1","transactionId":"t-1","amount":{"amount":"10.50","currency":"USD"},"payee":{"partyIdInfo":{"partyIdType":"MSISDN","partyIdentifier":"` + payeePhone + `"}}}`)
-	asked := mojaloop.QuoteAsked{Tenant: blue, QuoteID: "q-1", TransactionID: "t-1", From: green, Body: body}
-	for range 2 { // the same quote again starts nothing
-		if err := in.QuoteAsked(t.Context(), asked); err != nil {
-			t.Fatal(err)
-		}
-	}
-	v, err := s.client.Lookup(t.Context(), sdk.OnceKey{Tenant: blue, API: mojaloop.APIQuotes, Key: "q-1"})
-	if err != nil {
-		t.Fatal(err)
-	}
-	p := &payment{stage: s, id: "t-1", key: v.Key}
+	s := newStage(t, script(putQuotes, lost), flowsOfA...)
+	p := s.pay(flowA, nil).payee()
 	p.at("ExclusiveGateway_0njdior", 1)
-	if err := in.TransferAsked(t.Context(), mojaloop.TransferAsked{Tenant: blue, TransferID: "t-1", TransactionID: "t-1", From: green, Body: []byte(`{"transferId":"t-1","amount":{"amount":"105.00","currency":"USD"}}`)}); err != nil {
+	in := &mojaloop.Inbound{Inbox: inbox{s.client}, Engine: s.client}
+	body := []byte(`{"transferId":"` + p.id + `","payerFsp":"` + green + `","amount":{"amount":"105.00","currency":"USD"}}`)
+	asked := mojaloop.TransferAsked{Tenant: blue, TransferID: p.id, TransactionID: p.id, From: green, Body: body}
+	if err := in.TransferAsked(t.Context(), asked); err != nil {
 		t.Fatal(err)
 	}
 	p.at("Task_Failure2Moja", 1)

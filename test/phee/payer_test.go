@@ -4,6 +4,7 @@ package phee_test
 
 import (
 	"context"
+	"net/http"
 	"slices"
 	"testing"
 	"time"
@@ -12,8 +13,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/phee"
 	"github.com/payhub/payhub/internal/phee/shape"
-	"github.com/payhub/payhub/internal/sim/switchsim"
-	"github.com/payhub/payhub/internal/testkit"
+	"github.com/payhub/payhub/internal/sim/simhub"
 )
 
 // flowsOfA are the payer's flow at greenbank and the payee's at bluebank, as published.
@@ -61,11 +61,17 @@ func (r row) play(t *testing.T, process string, files []string) {
 		r.then(p)
 	}
 	p.ends(r.end, r.state, r.money)
+	if process != flowA || r.state == contract.InDoubt {
+		return
+	}
+	if got := s.scheme.state(p.id); (got == shape.StateCommitted) != (r.state == contract.Committed) || len(s.scheme.Transfers()) > 1 {
+		t.Errorf("the payment is %s, and the switch has %+v", r.state, s.scheme.Transfers())
+	}
 }
 
 // script has the switch fail.
-func script(call switchsim.Call, faults ...switchsim.Fault) func(*stage, *phee.Parts) {
-	return func(s *stage, _ *phee.Parts) { s.scheme.Script(call, faults...) }
+func script(request string, faults ...requestFault) func(*stage, *phee.Parts) {
+	return func(s *stage, _ *phee.Parts) { s.scheme.script(request, faults...) }
 }
 
 // broken has operations of an account system fail, "tenant operation" each, for longer than the workers try.
@@ -117,19 +123,19 @@ var rowsBeforeHold = []row{
 		prepare: func(s *stage, _ *phee.Parts) { s.stand(blue, "blue-1", ams.StandingClosed) },
 	},
 	{
-		name: "the scheme refuses the look-up at once: no timer is waited for", prepare: script(switchsim.GetParties, switchsim.Refused),
+		name: "the scheme refuses the look-up at once: no timer is waited for", prepare: script(getParties, rejectedAtOnce),
 		end: endAborted, state: contract.Aborted, money: untouched,
 	},
 	{
-		name: "the look-up's answer is lost once", prepare: script(switchsim.PutParties, switchsim.Lost), end: endCompleted, state: contract.Committed, money: paid,
+		name: "the look-up's answer is lost once", prepare: script(putParties, lost), end: endCompleted, state: contract.Committed, money: paid,
 		then: func(p *payment) {
 			p.at(waitsForParty, 1)
-			p.called(switchsim.PutParties, 1)
+			p.called(putParties, 1)
 			p.advance(minute)
 		},
 	},
 	{
-		name: "the look-up is never answered", prepare: script(switchsim.GetParties, switchsim.Lost, switchsim.Lost, switchsim.Lost),
+		name: "the look-up is never answered", prepare: script(getParties, lost, lost, lost),
 		then: waits(waitsForParty, 3), end: endAborted, state: contract.Aborted, money: untouched,
 	},
 	{
@@ -137,15 +143,15 @@ var rowsBeforeHold = []row{
 		end: endAborted, state: contract.Aborted, money: untouched,
 	},
 	{
-		name: "the scheme answers the quote with an error", prepare: script(switchsim.PostQuotes, switchsim.Error),
+		name: "the scheme answers the quote with an error", prepare: script(postQuotes, rejectedByCallback),
 		end: endAborted, state: contract.Aborted, money: untouched,
 	},
 	{
-		name: "the quote is never answered", prepare: script(switchsim.PostQuotes, switchsim.Lost, switchsim.Lost, switchsim.Lost),
+		name: "the quote is never answered", prepare: script(postQuotes, lost, lost, lost),
 		then: waits(waitsForQuote, 3), end: endAborted, state: contract.Aborted, money: untouched,
 	},
 	{
-		name: "the quote comes twice", prepare: script(switchsim.PutQuotes, switchsim.Twice), end: endCompleted, state: contract.Committed, money: paid,
+		name: "the quote comes twice", prepare: script(putQuotes, twice), end: endCompleted, state: contract.Committed, money: paid,
 	},
 	{
 		name: "the payer's account is frozen", end: endAborted, state: contract.Aborted, money: untouched,
@@ -192,11 +198,18 @@ func waits(element string, n int) func(*payment) {
 }
 
 // lostForGood has every transfer get lost on its way.
-var lostForGood = script(switchsim.PostTransfers, switchsim.Lost, switchsim.Lost, switchsim.Lost)
+var lostForGood = script(postTransfers, lost, lost, lost)
+
+// loseCallbacks has the switch lose its next n callbacks about transfers to the payer.
+func loseCallbacks(n int) func(*stage, *phee.Parts) {
+	return func(s *stage, _ *phee.Parts) {
+		s.inject(simhub.Fault{Kind: simhub.Lost, Method: http.MethodPut, Resource: "transfers", To: green, Count: n})
+	}
+}
 
 var rowsOfTransfer = []row{
 	{
-		name: "the scheme aborts the transfer", prepare: script(switchsim.PostTransfers, switchsim.Aborted),
+		name: "the scheme aborts the transfer", prepare: script(postTransfers, rejectedByCallback),
 		end: endRejected, state: contract.Aborted, money: untouched,
 	},
 	{
@@ -204,37 +217,42 @@ var rowsOfTransfer = []row{
 		prepare: beforeTransfer(func(s *stage) { s.stand(blue, "blue-1", ams.StandingClosed) }),
 	},
 	{
-		name: "the transfer arrives twice", prepare: script(switchsim.PostTransfers, switchsim.Twice), end: endCompleted, state: contract.Committed, money: paid,
+		name: "the transfer arrives twice", prepare: script(postTransfers, twice), end: endCompleted, state: contract.Committed, money: paid,
 	},
 	{
-		name: "the answer comes twice", prepare: script(switchsim.PutTransfers, switchsim.Twice), end: endCompleted, state: contract.Committed, money: paid,
+		name: "the answer comes twice", prepare: script(putTransfers, twice), end: endCompleted, state: contract.Committed, money: paid,
 	},
 	{
-		name: "the switch is unreachable, then not", prepare: script(switchsim.PostTransfers, switchsim.Unreachable), end: endCompleted, state: contract.Committed, money: paid,
+		name: "the switch is unreachable, then not", prepare: script(postTransfers, unreachable),
+		end: endCompleted, state: contract.Committed, money: paid,
 	},
 	{
-		name: "the transfer is lost once, the payee's flow has timed out when it comes, and the switch lets it expire", prepare: script(switchsim.PostTransfers, switchsim.Lost),
+		name:    "the transfer is lost once, the payee's flow has timed out when it comes, and the switch lets it expire",
+		prepare: script(postTransfers, lost),
 		then: func(p *payment) {
 			waits(waitsForTransfer, 1)(p)
 			p.at(waitsForTransfer, 2)
-			p.scheme.Expire(p.id)
-			p.advance(minute)
+			p.scheme.expire(p.t.Context())
 		},
 		end: endRejected, state: contract.Aborted, money: untouched,
 	},
 	{
-		name: "the answer is lost: the scheme is asked before anything is sent again", prepare: script(switchsim.PutTransfers, switchsim.Lost),
+		name: "the callback is lost: the scheme is queried, and the repeat is the same transfer", prepare: loseCallbacks(1),
 		then: func(p *payment) {
-			p.called(switchsim.PutTransfers, 1)
+			p.called(putTransfers, 1)
 			waits(waitsForTransfer, 1)(p)
 			p.at(endCompleted, 1)
-			p.called(switchsim.PostTransfers, 1)
+			p.called(getTransfers, 1)
+			if transfers := p.scheme.Transfers(); len(transfers) != 1 {
+				p.t.Errorf("the switch has %+v", transfers)
+			}
 		},
 		end: endCompleted, state: contract.Committed, money: paid,
 	},
 	{
 		name: "no answer, and an operator finds that it failed", prepare: lostForGood, then: func(p *payment) {
 			p.unknown()
+			p.scheme.expire(p.t.Context())
 			p.operator(map[string]any{"transferFailed": true})
 		},
 		end: endRejected, state: contract.Aborted, money: untouched,
@@ -245,6 +263,7 @@ var rowsOfTransfer = []row{
 			p.operator(map[string]any{})
 			p.at(waitsRelease, 1)
 			p.is(contract.InDoubt, heldOnly)
+			p.scheme.expire(p.t.Context())
 			p.operator(map[string]any{"transferFailed": true})
 		},
 		end: endRejected, state: contract.Aborted, money: untouched,
@@ -257,14 +276,10 @@ var rowsOfTransfer = []row{
 		end: endUnknownOverride, state: contract.InDoubt, money: heldOnly,
 	},
 	{
-		name: "no answer although the payee has the money, and an operator finds that it went through", prepare: func(s *stage, _ *phee.Parts) {
-			// Each of the three minutes may end the lease of the payee's job, which then answers again.
-			s.scheme.Script(switchsim.PutTransfers, slices.Repeat([]switchsim.Fault{switchsim.Lost}, 4)...)
-			s.scheme.Script(switchsim.GetTransfers, switchsim.Unreachable, switchsim.Unreachable)
-			s.scheme.Script(switchsim.PostTransfers, switchsim.None, switchsim.Lost, switchsim.Lost)
-		},
+		name:    "no answer although the payee has the money, and an operator finds that it went through",
+		prepare: loseCallbacks(100),
 		then: func(p *payment) {
-			p.called(switchsim.PutTransfers, 1)
+			p.called(putTransfers, 1)
 			waits(waitsForTransfer, 3)(p)
 			p.at(waitsUnknown, 1)
 			p.is(contract.InDoubt, credited)
@@ -305,7 +320,7 @@ var rowsOfBooking = []row{
 	},
 	{
 		name: "the release does not succeed until an operator has it tried again", prepare: func(s *stage, p *phee.Parts) {
-			s.scheme.Script(switchsim.PostTransfers, switchsim.Aborted)
+			s.scheme.script(postTransfers, rejectedByCallback)
 			broken(green+" release")(s, p)
 		},
 		then: func(p *payment) {
@@ -318,7 +333,7 @@ var rowsOfBooking = []row{
 	},
 	{
 		name: "the release does not succeed, and an operator ends it: in doubt", prepare: func(s *stage, p *phee.Parts) {
-			s.scheme.Script(switchsim.PostTransfers, switchsim.Aborted)
+			s.scheme.script(postTransfers, rejectedByCallback)
 			broken(green+" release")(s, p)
 		},
 		then: func(p *payment) {
@@ -334,23 +349,6 @@ func (s *stage) stand(tenant string, account ams.Account, standing ams.Standing)
 	s.t.Helper()
 	if err := s.books[tenant].SetStanding(account, standing); err != nil {
 		s.t.Fatal(err)
-	}
-}
-
-// called waits until the switch has seen a call n times, and fails when there were more.
-func (s *stage) called(call switchsim.Call, n int) {
-	s.t.Helper()
-	count := func() (seen int) {
-		for _, c := range s.scheme.Seen() {
-			if c == call {
-				seen++
-			}
-		}
-		return seen
-	}
-	testkit.Eventually(s.t, string(call), func() bool { return count() >= n })
-	if got := count(); got > n {
-		s.t.Errorf("the switch has seen %s %d times, want %d", call, got, n)
 	}
 }
 

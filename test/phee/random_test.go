@@ -14,7 +14,7 @@ import (
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/phee/shape"
 	"github.com/payhub/payhub/internal/sim/amssim"
-	"github.com/payhub/payhub/internal/sim/switchsim"
+	"github.com/payhub/payhub/internal/sim/simhub"
 )
 
 var seeds = flag.Uint64("seeds", 3, "how many seeds TestRandomPayments… runs with")
@@ -42,7 +42,7 @@ func TestRandomPaymentsAreToldTruly(t *testing.T) {
 					t.Errorf("%s is %+v, and %s; its way: %v\n%s", p.id, state, wrong, p.way(), p.view().Variables)
 				}
 			}
-			t.Logf("%d payments: %v; %d calls of the switch", payments, count, len(s.scheme.Seen()))
+			t.Logf("%d payments: %v; %d transfers at the switch", payments, count, len(s.scheme.Transfers()))
 		})
 	}
 }
@@ -60,13 +60,16 @@ func (s *stage) disturb(seed uint64) {
 	}
 	s.faults.Unlock()
 	calls := rand.New(rand.NewPCG(seed, 3))
-	faults := []switchsim.Fault{switchsim.Unreachable, switchsim.Lost, switchsim.AnswerLost, switchsim.Twice, switchsim.Error}
-	s.scheme.Draw(func(switchsim.Call) switchsim.Fault {
+	faults := []requestFault{unreachable, lost, responseLost, twice, rejectedByCallback}
+	s.scheme.mu.Lock()
+	s.scheme.draw = func() requestFault {
 		if calls.IntN(8) > 0 {
-			return switchsim.None
+			return delivered
 		}
 		return faults[calls.IntN(len(faults))]
-	})
+	}
+	s.scheme.mu.Unlock()
+	s.inject(simhub.Fault{Kind: simhub.Lost, To: green, Share: 0.05, Seed: seed})
 }
 
 // settle lets time pass, and operators decide, until every payment has ended or waits for a person.
@@ -102,7 +105,7 @@ func (s *stage) settle(all []*payment, rng *rand.Rand) {
 
 // decide is an operator: one who looks the transfer up at the switch, or one who ends it as it is.
 func (p *payment) decide(rng *rand.Rand, at string) {
-	state := p.scheme.State(p.id)
+	state := p.scheme.state(p.id)
 	switch {
 	case rng.IntN(4) == 0:
 		p.operator(map[string]any{"operatorManualOverride": true})

@@ -32,7 +32,6 @@ import (
 	"github.com/payhub/payhub/internal/phee"
 	"github.com/payhub/payhub/internal/phee/mojaloop"
 	"github.com/payhub/payhub/internal/sim/amssim"
-	"github.com/payhub/payhub/internal/sim/switchsim"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/ledgertest"
 )
@@ -93,7 +92,7 @@ type stage struct {
 	client    *sdk.Client
 	books     map[string]*ledgertest.Subject
 	faults    *faults
-	scheme    *switchsim.Switch
+	scheme    *testSwitch
 	instances int64
 }
 
@@ -168,13 +167,11 @@ func newStage(t *testing.T, prepare func(*stage, *phee.Parts), files ...string) 
 		s.books[tenant], systems[tenant] = books, amssim.NewFaulty(books, tenant, s.faults)
 	}
 	in := &mojaloop.Inbound{Inbox: inbox{s.client}, Engine: s.client}
-	s.scheme = switchsim.New(in, nil)
-	s.scheme.Register(green, contract.Party{Type: "MSISDN", ID: payerPhone})
-	s.scheme.Register(blue, contract.Party{Type: "MSISDN", ID: payeePhone})
 	parts := phee.Parts{
-		Tenants: []string{green, blue}, Inbox: in.Inbox, Scheme: s.scheme, Inbound: in, Engine: s.client,
+		Tenants: []string{green, blue}, Inbox: in.Inbox, Scheme: s.startSwitch(in), Inbound: in, Engine: s.client,
 		Systems: func(tenant string) (ams.System, bool) { system, ok := systems[tenant]; return system, ok },
 	}
+	parts.Outcome = s.scheme.outcome
 	if prepare != nil {
 		prepare(s, &parts)
 	}

@@ -78,7 +78,10 @@ type check struct{ id, body, state, code, money string }
 func TestMojaloopFlowsThroughTheAPI(t *testing.T) { hubtest.Test(t, testMojaloopFlowsThroughTheAPI) }
 
 func testMojaloopFlowsThroughTheAPI(t *testing.T) {
-	p := start(t, "PayerFundTransfer-{dfspid}", "PayerFundTransfer-DFSPID.bpmn", "PayeePartyLookup-DFSPID.bpmn", "PayeeQuoteTransfer-DFSPID.bpmn")
+	corpus(t)
+	p := dev.Start(t, "", "--hub.tenants", `[{id: greenbank, scheme: mojaloop, flows: {payment-transfer: "PayerFundTransfer-{dfspid}"}}, `+
+		`{id: bluebank, scheme: mojaloop, mojaloop: {flows: phee}}]`)
+	deploy(t, p, "PayerFundTransfer-DFSPID.bpmn", "PayeePartyLookup-DFSPID.bpmn", "PayeeQuoteTransfer-DFSPID.bpmn")
 	for _, c := range []check{
 		{"too-much", dev.TransferBody("5000.00", "USD"), "ABORTED", "PayerInsufficientBalance", before},
 		{"currency", dev.TransferBody("10.50", "EUR"), "ABORTED", "PayeeCurrencyInvalid", before},

@@ -1,27 +1,21 @@
 package workers
 
 import (
-	"context"
 	"time"
 
-	"github.com/payhub/payhub/adapters/ams"
 	adapter "github.com/payhub/payhub/adapters/mojaloop"
 	"github.com/payhub/payhub/connectors/sdk"
-	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/clients/api"
 	"github.com/payhub/payhub/hub/internal/records/restored"
 	"github.com/payhub/payhub/internal/phee"
 	"github.com/payhub/payhub/internal/phee/dfsp"
-	"github.com/payhub/payhub/internal/phee/jobs"
 	"github.com/payhub/payhub/internal/phee/mojaloop"
 	"github.com/payhub/payhub/internal/phee/scheme"
 	"github.com/payhub/payhub/internal/phee/shape"
-	"github.com/payhub/payhub/internal/sim/switchsim"
 )
 
 // Published serves the jobs of Payment Hub EE's workers, so that its flows run unchanged (payhub deploy --dfsp). participants are the
-// tenants that use these flows over Mojaloop. Dev adds the mock connector and, without participants, a simulated switch between the
-// tenants. ofTenants builds the job types that exist once for each tenant.
+// tenants that use these flows over Mojaloop. Dev adds the mock connector. ofTenants builds the job types that exist once for each tenant.
 func (w *Workers) Published(
 	inbox shape.Inbox, participants adapter.Participants,
 ) (shared []sdk.Handler, ofTenants []func() []sdk.Handler, err error) {
@@ -40,12 +34,9 @@ func (w *Workers) Published(
 	if parts.MPESA, err = w.Businesses(); err != nil {
 		return nil, nil, err
 	}
-	switch {
-	case len(participants) > 0:
+	if len(participants) > 0 {
 		parts.Scheme = scheme.Confirming{Scheme: scheme.New(participants, w.Engine, time.Now), Log: w.Engine}
 		parts.Outcome = dfsp.NewOutcomes(participants, w.Engine, api.TransferAPIs()...).Query
-	case isDev:
-		parts.Scheme = switchsim.New(parts.Inbound, directory(parts.Tenants, systems))
 	}
 	barrier := restored.NewBarrier(w.Engine)
 	for _, id := range parts.Tenants {
@@ -58,19 +49,4 @@ func (w *Workers) Published(
 func (w *Workers) SchemeServer(p *adapter.Participant, inbox shape.Inbox) *adapter.Server {
 	in := &mojaloop.Inbound{Inbox: inbox, Engine: w.Engine}
 	return adapter.NewServer(p, scheme.NewEngine(w.Engine, in, p), scheme.NewInbox(inbox, w.Engine, time.Now))
-}
-
-// directory finds a party's tenant by querying each account system in order.
-func directory(tenants []string, systems jobs.Systems) switchsim.Directory {
-	return func(ctx context.Context, party contract.Party) (string, bool) {
-		for _, id := range tenants {
-			if system, ok := systems(id); ok {
-				found := system.LookupParty(ctx, ams.PartyID{Type: party.Type, Identifier: party.ID, SubID: party.SubID})
-				if _, known := found.Value(); known {
-					return id, true
-				}
-			}
-		}
-		return "", false
-	}
 }
