@@ -10,8 +10,8 @@ import (
 	"syscall"
 
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/internal/phee/jobs"
 	"github.com/payhub/payhub/internal/sim/chaos/bank"
-	"github.com/payhub/payhub/internal/sim/chaos/work"
 	"github.com/payhub/payhub/internal/testkit/retiredflows"
 	"github.com/payhub/payhub/test/chaos/fleet"
 )
@@ -20,7 +20,8 @@ import (
 // that open the bank's ledgers. No fault hits them, so a frozen node holds no lock on a ledger.
 func (a *arena) serve() {
 	a.Helper()
-	a.bank.Serve(a.doors.Clients(), quiet(a.cluster.Folder, a.T), a.doors.Workers()...)
+	a.doors.RecordedFlow = retiredflows.LocalTransfer
+	a.bank.Serve(a.doors.Clients(), quiet(a.cluster.Folder, a.T), append(jobs.Handlers(a.bank.System), a.doors.Workers()...)...)
 	for i, address := range a.gateways {
 		log, err := os.Create(filepath.Join(a.cluster.Folder, fmt.Sprint("connectors-", i, ".log")))
 		a.must(err)
@@ -48,12 +49,12 @@ func (a *arena) closeBank() error {
 
 // tenantsWithoutLegs bind a flow without legs. The bank's own workers then serve its jobs, and record which instance each belongs to.
 var tenantsWithoutLegs = fmt.Sprintf("[{id: %s, defaultPayee: %s, flows: {payment-transfer: %s}}, {id: %[2]s}]",
-	bank.PayerTenant, bank.PayeeTenant, work.RecordedFlow)
+	bank.PayerTenant, bank.PayeeTenant, retiredflows.LocalTransfer)
 
 // deployWithoutLegs deploys the flow that tenantsWithoutLegs bind.
 func (a *arena) deployWithoutLegs() {
 	a.Helper()
-	model := sdk.Resource{Name: work.RecordedFlow + ".bpmn", Content: retiredflows.BPMN(work.RecordedFlow)}
+	model := sdk.Resource{Name: retiredflows.LocalTransfer + ".bpmn", Content: retiredflows.BPMN(retiredflows.LocalTransfer)}
 	_, err := a.doors.All[0].Client.Deploy(a.ctx, model)
 	a.must(err)
 }

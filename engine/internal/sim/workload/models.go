@@ -7,8 +7,6 @@ import (
 	"io/fs"
 
 	"github.com/payhub/payhub/engine/record"
-	"github.com/payhub/payhub/flows"
-	"github.com/payhub/payhub/internal/testkit/retiredflows"
 )
 
 //go:embed models
@@ -35,12 +33,7 @@ const (
 func deployment(version int) *record.Deployment {
 	d := &record.Deployment{TenantID: record.DefaultTenant}
 	if version == 0 {
-		for _, f := range append(flows.Catalogue(), flows.WithLegs()...) {
-			d.Resources = append(d.Resources, record.DeploymentResource{ResourceName: f.File, Resource: f.BPMN()})
-		}
-		// Payments without legs run on jobs, timers and call activities, which those with legs hardly use.
-		const own = retiredflows.LocalTransfer
-		d.Resources = append(d.Resources, record.DeploymentResource{ResourceName: own + ".bpmn", Resource: retiredflows.BPMN(own)})
+		d.Resources = paymentModels()
 	}
 	entries, err := fs.ReadDir(models, "models")
 	if err != nil {

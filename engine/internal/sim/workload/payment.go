@@ -5,6 +5,7 @@ import (
 
 	"github.com/payhub/payhub/engine/internal/sim/check"
 	"github.com/payhub/payhub/engine/record"
+	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/testkit/retiredflows"
 )
@@ -15,6 +16,15 @@ type payment struct {
 	instance int64
 	doors    int // requests under way in a burst
 	withLegs bool
+}
+
+// paymentModels returns the built-in flows and a retired one. That runs on jobs, timers and call activities, which the others hardly use.
+func paymentModels() (models []record.DeploymentResource) {
+	for _, f := range append(flows.Catalogue(), flows.WithLegs()...) {
+		models = append(models, record.DeploymentResource{ResourceName: f.File, Resource: f.BPMN()})
+	}
+	const own = retiredflows.LocalTransfer
+	return append(models, record.DeploymentResource{ResourceName: own + ".bpmn", Resource: retiredflows.BPMN(own)})
 }
 
 // creation returns the command that starts the payment.

@@ -64,11 +64,16 @@ func customer(name, holder, phone string, cents int64) ledger.AccountSpec {
 	}
 }
 
-// Serve lets workers take the ledgers' jobs through every one of the clients, until Close.
-func (b *Bank) Serve(clients []*sdk.Client, log *slog.Logger, more ...sdk.Handler) {
+// System returns the ledger of a tenant.
+func (b *Bank) System(tenant string) (ams.System, bool) {
+	l, ok := b.ledgers[tenant]
+	return l, ok
+}
+
+// Serve runs the handlers through every one of the clients, until Close.
+func (b *Bank) Serve(clients []*sdk.Client, log *slog.Logger, handlers ...sdk.Handler) {
 	ctx, cancel := context.WithCancel(context.Background())
 	b.stop = cancel
-	handlers := append(b.amsHandlers(), more...)
 	for i, client := range clients {
 		w := client.NewWorker(handlers, sdk.Name(fmt.Sprintf("bank-%d", i)), sdk.Logger(log))
 		b.workers.Go(func() {

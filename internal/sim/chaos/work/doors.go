@@ -20,7 +20,6 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/gatewaypb"
-	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/internal/sim/chaos/history"
 )
 
@@ -37,6 +36,9 @@ func (d *Door) Shut(yes bool) { d.shut.Store(yes) }
 
 // Doors are the ways into a cluster. It is safe for concurrent use.
 type Doors struct {
+	// RecordedFlow is the process whose jobs the clients record, if any. Set it before a worker starts.
+	RecordedFlow string
+
 	All     []*Door
 	http    http.Client
 	journal *history.Journal
@@ -106,21 +108,19 @@ func (d *Doors) pick(dice *rand.Rand) *Door {
 	return d.All[dice.IntN(len(d.All))]
 }
 
-// RecordedFlow is the flow without legs that a test may deploy and bind. The jobs of a flow with legs never leave the hub.
-const RecordedFlow = flows.LocalTransfer
-
-// record is a gRPC interceptor that records which instance works for which payment, from each activated job of [RecordedFlow].
+// record is a gRPC interceptor that records which instance works for which payment, from each activated job of RecordedFlow.
 func (d *Doors) record(ctx context.Context, desc *grpc.StreamDesc, conn *grpc.ClientConn, method string, open grpc.Streamer, options ...grpc.CallOption) (grpc.ClientStream, error) {
 	s, err := open(ctx, desc, conn, method, options...)
 	if err != nil {
 		return nil, err
 	}
-	return &recorded{ClientStream: s, journal: d.journal}, nil
+	return &recorded{ClientStream: s, journal: d.journal, flow: d.RecordedFlow}, nil
 }
 
 // recorded is a stream of jobs that is written down.
 type recorded struct {
 	grpc.ClientStream
+	flow    string
 	journal *history.Journal
 }
 
@@ -142,7 +142,7 @@ func (r *recorded) RecvMsg(m any) error {
 }
 
 func (r *recorded) note(job *gatewaypb.ActivatedJob) {
-	if job.GetBpmnProcessId() != RecordedFlow {
+	if job.GetBpmnProcessId() != r.flow {
 		return
 	}
 	var variables struct{ Request struct{ Key string } }
