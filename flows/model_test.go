@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/payhub/payhub/flows"
-	"github.com/payhub/payhub/internal/testkit/retiredflows"
+	"github.com/payhub/payhub/internal/testkit/phee/retiredflows"
 )
 
 // model is as much of a BPMN file as the tests look at.

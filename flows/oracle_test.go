@@ -17,8 +17,8 @@ import (
 
 	"github.com/payhub/payhub/engine/gatewaypb"
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/internal/testkit/flowstest"
-	"github.com/payhub/payhub/internal/testkit/retiredflows"
+	"github.com/payhub/payhub/internal/testkit/phee/flowstest"
+	"github.com/payhub/payhub/internal/testkit/phee/retiredflows"
 )
 
 // oracle is a real Zeebe whose clock moves when told to and whose records can be read.

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/internal/testkit/flowstest"
+	"github.com/payhub/payhub/internal/testkit/phee/flowstest"
 )
 
 const recorded = "testdata/local-transfer.json"

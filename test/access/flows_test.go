@@ -15,7 +15,7 @@ import (
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
-	"github.com/payhub/payhub/internal/testkit/retiredflows"
+	"github.com/payhub/payhub/internal/testkit/phee/retiredflows"
 )
 
 // deploy deploys a model as a hub, and waits for the operations store.

@@ -24,7 +24,7 @@ import (
 	"github.com/payhub/payhub/internal/auth/authtest"
 	"github.com/payhub/payhub/internal/sim/darajasim"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
-	"github.com/payhub/payhub/internal/testkit/retiredflows"
+	"github.com/payhub/payhub/internal/testkit/phee/retiredflows"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 

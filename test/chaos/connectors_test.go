@@ -12,7 +12,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/internal/phee/jobs"
 	"github.com/payhub/payhub/internal/sim/chaos/bank"
-	"github.com/payhub/payhub/internal/testkit/retiredflows"
+	"github.com/payhub/payhub/internal/testkit/phee/retiredflows"
 	"github.com/payhub/payhub/test/chaos/fleet"
 )
 

@@ -29,7 +29,7 @@ export function hostile() {
     assert.equal(new Set(payloads).size, 50);
     const all = payloads.join(' ');
     const escaped = all.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('"', '&quot;');
-    const model = readFileSync(new URL('../../internal/testkit/retiredflows/models/local-transfer.bpmn', import.meta.url), 'utf8').replaceAll('name="Credit payee"', `name="${escaped}"`);
+    const model = readFileSync(new URL('../../internal/testkit/phee/retiredflows/models/local-transfer.bpmn', import.meta.url), 'utf8').replaceAll('name="Credit payee"', `name="${escaped}"`);
     const hostile = answers((_, usual) => usual && all, model);
     const s = await open('/', {
       route: c => c.route('**/api/v1/**', r => {

@@ -98,7 +98,7 @@ export async function call(method, path, body, headers = {}) {
   return text ? JSON.parse(text) : undefined;
 }
 
-const ownFlows = ['stuck.bpmn', '../../internal/testkit/retiredflows/models/local-transfer.bpmn'];
+const ownFlows = ['stuck.bpmn', '../../internal/testkit/phee/retiredflows/models/local-transfer.bpmn'];
 await payhub('deploy', ...ownFlows.map(file => new URL(file, import.meta.url).pathname));
 
 if (login === 'oidc') {

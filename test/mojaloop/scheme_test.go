@@ -15,7 +15,7 @@ import (
 	"github.com/payhub/payhub/internal/ops"
 	"github.com/payhub/payhub/internal/sim/simhub"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
-	"github.com/payhub/payhub/internal/testkit/retiredflows"
+	"github.com/payhub/payhub/internal/testkit/phee/retiredflows"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 

@@ -10,7 +10,7 @@ import (
 	"github.com/payhub/payhub/engine/enginepb"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
-	"github.com/payhub/payhub/internal/testkit/retiredflows"
+	"github.com/payhub/payhub/internal/testkit/phee/retiredflows"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 

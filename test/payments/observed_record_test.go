@@ -16,7 +16,7 @@ import (
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/internal/testkit"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
-	"github.com/payhub/payhub/internal/testkit/retiredflows"
+	"github.com/payhub/payhub/internal/testkit/phee/retiredflows"
 	"github.com/payhub/payhub/test/payments/dev"
 )
 

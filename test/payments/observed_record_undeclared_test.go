@@ -8,7 +8,7 @@ import (
 
 	"github.com/payhub/payhub/engine/gatewaypb"
 	"github.com/payhub/payhub/internal/testkit/hubtest"
-	"github.com/payhub/payhub/internal/testkit/retiredflows"
+	"github.com/payhub/payhub/internal/testkit/phee/retiredflows"
 )
 
 // deployOneTask replaces local-transfer by a custom task, followed by the given elements.

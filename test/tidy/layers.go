@@ -89,7 +89,7 @@ var layers = []layer{
 	}},
 	{"engine/internal/sim/check", []string{"engine/record"}},
 	{"engine/internal/sim/workload", []string{
-		"engine/record", "engine/internal/sim/check", "flows", "internal/payment", "internal/testkit/retiredflows",
+		"engine/record", "engine/internal/sim/check", "flows", "internal/payment", "internal/testkit/phee/retiredflows",
 	}},
 	{"engine/export", []string{"engine/record", "internal/platform/retry"}},
 	{"engine/partition", []string{

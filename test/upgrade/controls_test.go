@@ -13,7 +13,7 @@ import (
 
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/sim/gsmasim"
-	"github.com/payhub/payhub/internal/testkit/retiredflows"
+	"github.com/payhub/payhub/internal/testkit/phee/retiredflows"
 )
 
 func TestControlsOfTheRelease(t *testing.T) {

@@ -53,7 +53,7 @@
 // # Flows without legs
 //
 // `dev.Start` runs what users get. A test of a flow without legs (docs/compatibility/payment-hub-ee.md) deploys and binds it, as a site
-// does. `dev.StartWithoutLegs` does so with the models in `internal/testkit/retiredflows`, which earlier releases had built in.
+// does. `dev.StartWithoutLegs` does so with the models in `internal/testkit/phee/retiredflows`, which earlier releases had built in.
 //
 //   - `local-transfer`, its copies, and late postings: `test/payments`, `hub/internal/orders/scenarios`
 //   - `mojaloop-transfer`, `mojaloop-incoming-transfer`: `test/mojaloop`

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/payhub/payhub/flows"
-	"github.com/payhub/payhub/internal/testkit/retiredflows"
+	"github.com/payhub/payhub/internal/testkit/phee/retiredflows"
 )
 
 // servicesFormat is the first data format whose release has /v1, webhooks, returns, bookings and applied settings.

@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"github.com/payhub/payhub/flows/contract"
-	"github.com/payhub/payhub/internal/testkit/retiredflows"
+	"github.com/payhub/payhub/internal/testkit/phee/retiredflows"
 )
 
 // withoutLegsArchive was written by d9c5d79a, the last release that has built-in flows without legs. So -release does not record it.

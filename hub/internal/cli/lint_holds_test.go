@@ -9,7 +9,7 @@ import (
 
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/hub/internal/cli/develop"
-	"github.com/payhub/payhub/internal/testkit/retiredflows"
+	"github.com/payhub/payhub/internal/testkit/phee/retiredflows"
 )
 
 // chain is a model whose tasks have these job types, in a row.

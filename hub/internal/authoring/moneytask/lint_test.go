@@ -7,7 +7,7 @@ import (
 
 	"github.com/payhub/payhub/engine/bpmn"
 	"github.com/payhub/payhub/flows"
-	"github.com/payhub/payhub/internal/testkit/retiredflows"
+	"github.com/payhub/payhub/internal/testkit/phee/retiredflows"
 )
 
 const (

@@ -17,7 +17,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/authoring/scenario"
 	"github.com/payhub/payhub/hub/internal/cli/flowtest"
 	"github.com/payhub/payhub/hub/internal/server"
-	"github.com/payhub/payhub/internal/testkit/retiredflows"
+	"github.com/payhub/payhub/internal/testkit/phee/retiredflows"
 )
 
 // withoutLegs stand for a site's own flows that move money themselves. Each has a scenario file.

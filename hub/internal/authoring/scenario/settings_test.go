@@ -12,7 +12,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/hub/internal/authoring/scenario"
 	"github.com/payhub/payhub/hub/internal/cli/flowtest"
-	"github.com/payhub/payhub/internal/testkit/retiredflows"
+	"github.com/payhub/payhub/internal/testkit/phee/retiredflows"
 )
 
 // examples returns the scenario files of all examples.

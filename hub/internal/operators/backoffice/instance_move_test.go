@@ -13,7 +13,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/operators/action"
 	"github.com/payhub/payhub/hub/internal/operators/backoffice"
 	"github.com/payhub/payhub/internal/ops"
-	"github.com/payhub/payhub/internal/testkit/retiredflows"
+	"github.com/payhub/payhub/internal/testkit/phee/retiredflows"
 )
 
 // withTransfers adds instances of the flow local-transfer that stand at steps: the token of the first is 1001, and so on.

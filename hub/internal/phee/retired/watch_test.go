@@ -11,7 +11,7 @@ import (
 	"github.com/payhub/payhub/engine/enginepb"
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
-	"github.com/payhub/payhub/internal/testkit/retiredflows"
+	"github.com/payhub/payhub/internal/testkit/phee/retiredflows"
 )
 
 // site is the engine and the store of a hub.
