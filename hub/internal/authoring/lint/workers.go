@@ -13,6 +13,7 @@ import (
 	"github.com/payhub/payhub/engine/bpmn"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/authoring/moneytask"
+	"github.com/payhub/payhub/hub/internal/authoring/phee/amslint"
 	"github.com/payhub/payhub/internal/phee"
 )
 
@@ -49,7 +50,7 @@ func unserved(jobType, dfsp string) string {
 
 // lintMoneyJobs checks the flows that move money by jobs of their own.
 func lintMoneyJobs(files []File, resources []sdk.Resource) {
-	for i, warnings := range moneytask.WithoutLegs(resources) {
+	for i, warnings := range amslint.Warnings(resources) {
 		files[i].Warnings = append(files[i].Warnings, warnings...)
 	}
 }

@@ -23,7 +23,7 @@ func LintGrants(p *bpmn.Process, granted []string) []string {
 
 // checkStartTarget finds a start that has both a grant and a payee, or neither.
 func (w *warnings) checkStartTarget(e *bpmn.Element) {
-	if stepOf(e) != contract.JobPaymentStart || mapsWholeRequest(e) {
+	if StepOf(e) != contract.JobPaymentStart || mapsWholeRequest(e) {
 		return
 	}
 	switch hasGrant, hasPayee := mapsField(e, "grant"), mapsField(e, "payee"); {
@@ -58,7 +58,7 @@ func LintFixedGrants(p *bpmn.Process, fixed []string, find Finder) []string {
 // checkCalled finds the tasks that only a payment's own flow and its hooks may use, in a process that another one calls.
 func (w *warnings) checkCalled(p *bpmn.Process) {
 	for _, e := range p.Elements {
-		step := stepOf(e)
+		step := StepOf(e)
 		namesGrant := step == contract.JobPaymentStart && mapsField(e, "grant")
 		if namesGrant || step == contract.JobPaymentBalance || step == contract.JobPaymentTally {
 			w.add(e, "only a payment's own flow and its hooks may read a balance or a tally, or name a grant, "+
@@ -92,7 +92,7 @@ func mapsField(e *bpmn.Element, name string) bool {
 
 // startLiteral returns a field of a start's request; empty unless it is a literal.
 func startLiteral(e *bpmn.Element, field string) string {
-	if stepOf(e) != contract.JobPaymentStart {
+	if StepOf(e) != contract.JobPaymentStart {
 		return ""
 	}
 	for _, input := range e.Inputs {

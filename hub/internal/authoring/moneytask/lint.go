@@ -99,7 +99,7 @@ var knownTasks = sync.OnceValue(tasks)
 
 // checkTask checks what one money task shows by itself.
 func (w *warnings) checkTask(e *bpmn.Element) {
-	all, step := knownTasks(), stepOf(e)
+	all, step := knownTasks(), StepOf(e)
 	i := slices.IndexFunc(all, func(t task) bool { return t.step == step })
 	if i < 0 {
 		w.add(e, "there is no money task %q, so the payment waits here: see docs/reference/money-tasks.md", step)
@@ -149,7 +149,7 @@ func (w *warnings) checkRequest(e *bpmn.Element, t task) {
 func (w *warnings) checkElements(m *model) {
 	forbidden, uncaught := payment.Rules().Steps.Forbidden, m.uncaught()
 	for _, e := range m.elements {
-		step := stepOf(e)
+		step := StepOf(e)
 		if slices.Contains(forbidden, string(step)) {
 			w.add(e, "%s would move money outside the legs, so it raises an incident in a flow with money tasks: use a money task", step)
 		}
@@ -194,7 +194,7 @@ func (w *warnings) checkIDs(m *model) {
 			before := len(s.order)
 			s.leave(first)
 			for _, e := range s.order[before:] {
-				if e != first && stepOf(e) == step && !mayGiveID(e) {
+				if e != first && StepOf(e) == step && !mayGiveID(e) {
 					w.add(e, "its leg has the same id as that of %s, so it is rejected: give each its own request.id", first.ID)
 				}
 			}

@@ -1,6 +1,7 @@
 package moneytask
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
@@ -77,8 +78,8 @@ func IsResultHeader(key string) bool {
 	return key == sdk.HeaderResultVariable || key == sdk.HeaderResultExpression || key == sdk.HeaderErrorExpression
 }
 
-// stepOf returns the static job type of an element; empty if it has none.
-func stepOf(e *bpmn.Element) contract.Step {
+// StepOf returns the static job type of an element; empty if it has none.
+func StepOf(e *bpmn.Element) contract.Step {
 	if e.Task == nil || e.Task.Type == nil || !e.Task.Type.IsStatic() {
 		return ""
 	}
@@ -87,7 +88,7 @@ func stepOf(e *bpmn.Element) contract.Step {
 }
 
 func isMoneyTask(e *bpmn.Element) bool {
-	return strings.HasPrefix(string(stepOf(e)), contract.StepPrefix)
+	return strings.HasPrefix(string(StepOf(e)), contract.StepPrefix)
 }
 
 // calledID returns the static id of the process that an element calls; empty if there is none.
@@ -127,7 +128,7 @@ func newModel(p *bpmn.Process, find Finder) *model {
 
 // with lists the tasks of some steps.
 func (m *model) with(steps ...contract.Step) []*bpmn.Element {
-	return slices.DeleteFunc(slices.Clone(m.elements), func(e *bpmn.Element) bool { return !slices.Contains(steps, stepOf(e)) })
+	return slices.DeleteFunc(slices.Clone(m.elements), func(e *bpmn.Element) bool { return !slices.Contains(steps, StepOf(e)) })
 }
 
 // uncaught returns the elements that can throw an error which no error event catches.
@@ -154,4 +155,14 @@ func (m *model) uncaught() map[*bpmn.Element]bool {
 
 func catchesAll(event *bpmn.Element) bool {
 	return event.Event == bpmn.EventError && (event.Error == nil || event.Error.Code == nil)
+}
+
+// PartsOfFlows returns the processes with money tasks, and those that they call.
+func PartsOfFlows(processes []*bpmn.Process) map[*bpmn.Process]bool {
+	find := FinderOf(processes)
+	parts := Having(processes, find, isMoneyTask)
+	for _, p := range withCallees(slices.Collect(maps.Keys(parts)), find) {
+		parts[p] = true
+	}
+	return parts
 }

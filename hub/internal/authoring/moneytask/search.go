@@ -51,7 +51,7 @@ func (s *search) enter(e *bpmn.Element) {
 	}
 	callee := s.called[e]
 	switch {
-	case slices.Contains(s.barriers, stepOf(e)), e.Called != nil && callee == nil && s.barriers != nil:
+	case slices.Contains(s.barriers, StepOf(e)), e.Called != nil && callee == nil && s.barriers != nil:
 	case callee != nil:
 		s.enter(callee)
 		if s.left[callee] {

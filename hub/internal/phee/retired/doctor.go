@@ -7,7 +7,7 @@ import (
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/enginepb"
-	"github.com/payhub/payhub/hub/internal/authoring/moneytask"
+	"github.com/payhub/payhub/hub/internal/authoring/phee/amslint"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/operators/doctor"
 	"github.com/payhub/payhub/internal/ops"
@@ -37,7 +37,7 @@ func DiagnoseFlows(ctx context.Context, store *ops.Store) (findings []doctor.Fin
 		seen[d.XML] = true
 		files = append(files, sdk.Resource{Name: d.ResourceName, Content: []byte(d.XML)})
 	}
-	for _, warning := range slices.Concat(moneytask.WithoutLegs(files)...) {
+	for _, warning := range slices.Concat(amslint.Warnings(files)...) {
 		report(doctor.Warning, "The deployed "+warning, "Deploy a version with money tasks, or delete the process.")
 	}
 	return findings

@@ -1,9 +1,9 @@
-package moneytask
+// Package amslint warns of the flows without legs, which move money with ams.* jobs, and names the money tasks that replace those.
+package amslint
 
 import (
 	"bytes"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -11,6 +11,7 @@ import (
 	"github.com/payhub/payhub/engine/bpmn"
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/authoring/moneytask"
 )
 
 // replacements are the money tasks that take the place of the jobs of a flow without legs.
@@ -22,16 +23,16 @@ var replacements = map[string]contract.Step{
 	contract.JobReverse: contract.StepRelease,
 }
 
-// WithoutLegs returns for each file the warnings about its processes that move money with ams.* jobs. It passes over an unchanged
-// built-in flow, a file that is no valid process model, and every part of a flow with money tasks, whose ams.* jobs [Lint] reports.
-func WithoutLegs(files []sdk.Resource) [][]string {
+// Warnings returns for each file the warnings about its processes that move money with ams.* jobs. It passes over an unchanged
+// built-in flow, a file that is no valid process model, and every part of a flow with money tasks, whose ams.* jobs lint reports.
+func Warnings(files []sdk.Resource) [][]string {
 	inFile := make([][]*bpmn.Process, len(files))
 	for i, file := range files {
 		if model, err := bpmn.Read(file.Name, file.Content); err == nil {
 			inFile[i] = model.Processes
 		}
 	}
-	withLegs := partsOfFlowsWithLegs(slices.Concat(inFile...))
+	withLegs := moneytask.PartsOfFlows(slices.Concat(inFile...))
 	found := make([][]string, len(files))
 	for i, file := range files {
 		for _, p := range inFile[i] {
@@ -48,19 +49,9 @@ func WithoutLegs(files []sdk.Resource) [][]string {
 	return found
 }
 
-// partsOfFlowsWithLegs returns the processes with money tasks, and those that they call.
-func partsOfFlowsWithLegs(processes []*bpmn.Process) map[*bpmn.Process]bool {
-	find := FinderOf(processes)
-	parts := Having(processes, find, isMoneyTask)
-	for _, p := range withCallees(slices.Collect(maps.Keys(parts)), find) {
-		parts[p] = true
-	}
-	return parts
-}
-
 func replacementsIn(p *bpmn.Process) (hints []string) {
 	for _, e := range p.Elements {
-		job := string(stepOf(e))
+		job := string(moneytask.StepOf(e))
 		if step, movesMoney := replacements[job]; movesMoney {
 			hints = append(hints, fmt.Sprintf("%s with %s", job, step))
 		}
