@@ -31,7 +31,8 @@ func TestConfigurationsOfHowtosAreAccepted(t *testing.T) {
 			if err := os.WriteFile(file, []byte(made.Replace(block)), 0o600); err != nil {
 				t.Fatal(err)
 			}
-			if _, err := config.Load(config.Sources{File: file, Validate: server.ValidateTenants}); err != nil {
+			isForDev := filepath.Base(page) == "payment-hub-ee.md" && i == 0 // Its tenants join the simulated switch.
+			if _, err := config.Load(config.Sources{File: file, Simulators: isForDev, Validate: server.ValidateTenants}); err != nil {
 				t.Errorf("%s, configuration %d: %v", filepath.Base(page), i+1, err)
 			}
 		}
