@@ -85,6 +85,7 @@ func Rules() []Rule {
 		{"imports", checkImports},
 		{"direction", checkDirection},
 		{"observer", checkObserver},
+		{"second-kind", checkSecondKind},
 		{"importable", checkImportable},
 		{"public-types", checkPublicTypes},
 		{"cgo", checkCgo},
