@@ -201,6 +201,7 @@ func CheckGrantBounds(p *Payment, wanted Granted, most money.Amount) *Rejection 
 // GrantedTerms returns the terms of the payment that makes a start under a named grant, from one recorded account to another.
 func GrantedTerms(parent *Payment, start Start, from, to Leg) Terms {
 	granted := start.Granted
+	start.Awaited = parent.History.First == "" && !IsUnattended(parent)
 	from.ID, from.Side, from.Role, from.Amount = PayerLeg, Debit, RolePayer, granted.Amount
 	to.ID, to.Side, to.Role, to.Amount = PayeeLeg, Credit, RolePayee, granted.Amount
 	return Terms{

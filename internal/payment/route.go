@@ -22,6 +22,8 @@ type Controls struct {
 	Unverified bool `json:"unverified,omitempty"`
 	// PinnedPayer is set for a row whose payer was found before its start.
 	PinnedPayer PinnedPayer `json:"payerAtAcceptance,omitzero"`
+	// PayeeAtAcceptance is the payee's holder when the batch or the agreement was accepted. The payment fails if it finds another one.
+	PayeeAtAcceptance Holder `json:"payeeAtAcceptance,omitzero"`
 	// Evidence goes with money that a rail brings.
 	Evidence Evidence `json:"evidence,omitzero"`
 	// AssignedReceipt is that of the payment whose money an assignment takes out of suspense.

@@ -20,6 +20,8 @@ type Start struct {
 	Depth int    `json:"depth,omitempty"`
 	// FromEscrow is true if that credit is in an escrow account.
 	FromEscrow bool `json:"fromEscrow,omitempty"`
+	// Awaited is true if a live payment cannot go on without this one, as after an overdraft's start.
+	Awaited bool `json:"awaited,omitempty"`
 	// Grant is the limit that the payment counts against.
 	Grant GrantLimit `json:"grant,omitzero"`
 	// Granted is set if that grant has a name.

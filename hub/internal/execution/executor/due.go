@@ -94,23 +94,36 @@ func mayChangeHands(p *payment.Payment, l payment.Leg) bool {
 	return p.Terms.ExecuteAt != 0 && l.ID == payment.PayeeLeg && isOrdered(l) && l.Account == "" && payers.IsAlias(l.Party)
 }
 
-// checkHolder rejects the lookup of a payee whose alias had another account, or on a rail another name, when the payment was accepted.
+// checkHolder rejects the lookup of a payee whose alias had another account, or on a rail another name, when the order was accepted.
 func checkHolder(ctx context.Context, d *delivery, l payment.Leg, now lookedUp) lookedUp {
-	if now.State != rail.Done || !mayChangeHands(d.payment, l) {
+	if now.State != rail.Done || l.ID != payment.PayeeLeg || !isOrdered(l) {
 		return now
 	}
-	stored := func() (payers.Binding, error) { return payers.Binding{}, payers.ErrNoResponse }
-	before, err := d.safeguards.BindParty(ctx, d.payment, l.ID, stored)
-	switch {
-	case errors.Is(err, payers.ErrNoResponse): // Its place has not responded before the due date.
+	switch before, err := holderAtAcceptance(ctx, d, l); {
 	case err != nil:
 		return lookedUp{Result: rail.Result{Reason: "the payee's earlier lookup cannot be read"}}
-	case before == nil:
+	case before == payment.Holder{}:
 	case before.Account != "" && before.Account != now.Account, l.OnRail() && !sameName(before.Name, now.Name):
 		const reason = "the payee's identifier has another holder than when the payment was accepted"
 		now.Result = rail.Result{State: rail.Rejected, Code: contract.CodePartyChanged, Reason: reason}
 	}
 	return now
+}
+
+// holderAtAcceptance returns the zero value if the order has not waited, or if the payee's place has reported no holder by the due date.
+func holderAtAcceptance(ctx context.Context, d *delivery, payee payment.Leg) (payment.Holder, error) {
+	if !mayChangeHands(d.payment, payee) {
+		return d.payment.Terms.PayeeAtAcceptance, nil
+	}
+	stored := func() (payers.Binding, error) { return payers.Binding{}, payers.ErrNoResponse }
+	bound, err := d.safeguards.BindParty(ctx, d.payment, payee.ID, stored)
+	switch {
+	case errors.Is(err, payers.ErrNoResponse):
+		return payment.Holder{}, nil
+	case err != nil || bound == nil:
+		return payment.Holder{}, err
+	}
+	return payment.Holder{Account: bound.Account, Name: bound.Name}, nil
 }
 
 // lookUpHolder is a [payers.Lookup] through the queue of a leg's place.

@@ -26,14 +26,7 @@ func TestAScheduledPaymentKeepsThePayersAccount(t *testing.T) {
 	h.executor.Due = func(context.Context, *payment.Payment) (payment.Due, error) { return payment.Due{}, nil }
 	h.run(time.Hour)
 
-	systems := h.executor.Systems
-	h.executor.Systems = func(tenant string) (ams.System, bool) {
-		system, known := systems(tenant)
-		if tenant == scheduled.Tenant {
-			return reissued{system}, known
-		}
-		return system, known
-	}
+	h.wrapSystem(scheduled.Tenant, func(s ams.System) ams.System { return reissued{s} })
 	h.run(24 * time.Hour)
 	p := h.payment()
 	if state, account := p.Status().State, p.Leg(payment.PayerLeg).Account; state != contract.Committed || account == "stranger" {

@@ -69,14 +69,11 @@ func expiryOf(p *payment.Payment, since, resumedAt int64, queued bool, payeeTrai
 
 // canWait reports whether a payment is better late than failed. That is not so while a customer stands by for the result.
 func canWait(p *payment.Payment, since int64) bool {
-	switch {
-	case p.Leg(payment.PayerLeg).OnRail():
-		return false
-	case p.Leg(payment.PayeeLeg).OnRail(), p.Terms.BatchID != "", p.Terms.ExecuteAt > p.History.AcceptedAt:
+	if payment.IsUnattended(p) {
 		return true
 	}
-	// It was scheduled or reviewed.
-	return payment.Age(p.History.AcceptedAt, since) > queuedDeadlines*p.Terms.Timeout()
+	wasReviewed := payment.Age(p.History.AcceptedAt, since) > queuedDeadlines*p.Terms.Timeout()
+	return !p.Leg(payment.PayerLeg).OnRail() && (p.Leg(payment.PayeeLeg).OnRail() || wasReviewed)
 }
 
 // isStalePrompt reports whether a collection that its rail never accepted is too old to be sent again. Its payer has stopped waiting.
@@ -99,8 +96,8 @@ func promptExpiry(d *delivery, o *payment.Operation) int64 {
 		return deadline
 	}
 	// Every node must arrive at the same time, so only the journal counts.
-	noTraits := func() rail.Capabilities { return rail.Capabilities{} }
-	return max(deadline, expiryOf(d.payment, cmp.Or(o.ParkedAt, o.SentAt), 0, true, noTraits))
+	queued := cmp.Or(o.ParkedAt, o.SentAt) + queuedDeadlines*d.payment.Terms.Timeout().Milliseconds()
+	return max(deadline, cmp.Or(d.payment.Terms.ExpiresAt, queued))
 }
 
 // pollPause is the time until a job looks again at a place that it has waited for since a time. The last look comes at the expiry.

@@ -43,7 +43,7 @@ func (g gated) read(lane, ticket string) gate.Call {
 	p := g.delivery.payment
 	return gate.Call{
 		Payment: p.Terms.TransactionID, Ticket: ticket, Lane: lane, Effect: gate.Read, OnRail: g.at.OnRail(),
-		Accepted: time.UnixMilli(p.History.AcceptedAt), Batch: p.Terms.BatchID != "",
+		Accepted: time.UnixMilli(p.History.AcceptedAt), Yields: payment.IsUnattended(p),
 	}
 }
 

@@ -361,8 +361,9 @@ func (s systemPlace) accept(op admitted.Operation, r ams.Receipt) rail.Result {
 		// The rail may have collected again, or have repeated its answer about the earlier payment. A rejection would credit either.
 		return rail.Result{Reason: "an earlier payment had the same key. Decide rejected if the provider's statement shows a second " +
 			"collection, which is then credited anew, and done if it does not"}
-	case begins && s.predates(r.At):
-		return rejected(ams.Rejection{Code: ams.CodeReferenceConflict})
+	case begins && s.predates(r.At): // The account system's clock may be wrong, and the money has then just moved.
+		return rail.Result{Reason: "the receipt is dated long before this payment. Decide done if the account shows the " + string(op.Kind) +
+			" of this payment, and rejected if an earlier payment with the same key has made it"}
 	case begins && r.Amount.IsPositive() && r.Amount != op.Amount:
 		reason := fmt.Sprintf("the account system has executed it for %s, and the leg is %s", r.Amount, op.Amount)
 		return rail.Result{State: rail.Mismatch, Reason: reason}

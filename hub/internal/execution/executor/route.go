@@ -54,8 +54,9 @@ func (d *delivery) applyLimits(ctx context.Context, lookup *payment.Lookup) (err
 }
 
 func isLimited(d *delivery) bool {
-	exempt := d.payment.Leg(payment.PayerLeg).OnRail() || d.payment.Terms.Refund != nil || d.payment.Terms.LeavesEscrow()
-	return d.Limits != nil && !exempt
+	t := &d.payment.Terms
+	hasGrant := t.Start != nil && t.Start.Grant.Process != ""
+	return d.Limits != nil && (hasGrant || t.Meets(payment.PayerLimits))
 }
 
 // recoverClaim counts a recovered payment against its payer's limits, in the periods in which the old cluster accepted it. It has

@@ -17,8 +17,8 @@ const (
 	claimTTL = 30 * time.Second
 )
 
-// OnAccounts names the accounts that a call writes to, at a place where such writes wait for each other. A batch row moves into the
-// narrow lane of the first one. The rows of a payroll would otherwise hold all slots while they wait for their one account.
+// OnAccounts names the accounts that a call writes to, at a place where such writes wait for each other. One that yields moves into
+// the narrow lane of the first one. The rows of a payroll would otherwise hold all slots while they wait for their one account.
 func (c Call) OnAccounts(accounts ...string) Call {
 	c.accounts = accounts
 	if c.narrow() {
@@ -27,9 +27,9 @@ func (c Call) OnAccounts(accounts ...string) Call {
 	return c
 }
 
-func (c Call) narrow() bool { return c.Batch && len(c.accounts) > 0 }
+func (c Call) narrow() bool { return c.Yields && len(c.accounts) > 0 }
 
-// claims are the single payments that have lost the race for an account, by their tickets. Batch rows leave those accounts alone
+// claims are the live payments that have lost the race for an account, by their tickets. The others leave those accounts alone
 // until the payment has had its turn, because a payroll could otherwise keep them locked until it expires.
 type claims map[string]claim
 
@@ -40,7 +40,7 @@ type claim struct {
 
 func (c claims) note(call Call, response Response, now time.Time) {
 	maps.DeleteFunc(c, func(ticket string, other claim) bool { return ticket == call.Ticket || !now.Before(other.until) })
-	if response == Contended && !call.Batch {
+	if response == Contended && !call.Yields {
 		c[call.Ticket] = claim{accounts: call.accounts, until: now.Add(claimTTL)}
 	}
 }

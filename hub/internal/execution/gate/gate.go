@@ -32,9 +32,9 @@ type Call struct {
 	OnRail bool
 	// accounts are set by OnAccounts.
 	accounts []string
-	// Accepted is when the payment was accepted. Single payments go before batch rows, and then the oldest goes first.
+	// Accepted is when the payment was accepted. A live payment goes before one that yields, and then the oldest goes first.
 	Accepted time.Time
-	Batch    bool
+	Yields   bool
 	// Kind and Amount are what a shortage or a partial outage can hold back.
 	Kind   string
 	Amount money.Amount
@@ -70,7 +70,7 @@ type Wait struct {
 	For    time.Duration
 	// Shortage is true if the tenant lacks the float or a permission at a place that works.
 	Shortage bool
-	// Overloaded is true if so many single payments are queued that new ones should be shed.
+	// Overloaded is true if so many live payments are queued that new ones should be shed.
 	Overloaded bool
 }
 

@@ -154,7 +154,7 @@ func TestTheQueue(t *testing.T) {
 	})
 	withGate(t, "a batch row leaves the slot to a single payment", func(t *testing.T, g fixture) {
 		row := payout("row")
-		row.Batch = true
+		row.Yields = true
 		taken := g.fill()
 		_, wait := g.Enter(t.Context(), payout("single"))
 		g.Remember(payout("single"), *wait)
@@ -172,7 +172,7 @@ func TestTheQueue(t *testing.T) {
 		var waits []time.Duration
 		for _, id := range []string{"a", "b", "c", "a", "b", "c"} {
 			row := payout(id)
-			row.Batch = true
+			row.Yields = true
 			_, wait := g.Enter(t.Context(), row)
 			g.Remember(row, *wait)
 			waits = append(waits, wait.For)
@@ -235,7 +235,7 @@ func TestAShortageHoldsBackOnlyWhatItCovers(t *testing.T) {
 
 func TestBatchRowsYieldAContendedAccount(t *testing.T) {
 	row := payout("row")
-	row.Batch = true
+	row.Yields = true
 	single := payout("single").OnAccounts("rent", "wages")
 	for name, end := range map[string]func(fixture){
 		"until the single payment has had its turn": func(g fixture) { g.call(single, gate.Responded) },

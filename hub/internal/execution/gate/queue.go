@@ -16,7 +16,7 @@ const (
 	// throttlePause is how long a lane rests after a rate limit.
 	throttlePause = time.Second
 
-	// A place is overloaded once a single payment would wait for so many rounds of its slots, or for so long.
+	// A place is overloaded once a live payment would wait for so many rounds of its slots, or for so long.
 	overloadRounds = 4
 	overloadWait   = 15 * time.Second
 )
@@ -51,20 +51,20 @@ func (g *Gate) lane(call Call) *lane {
 }
 
 func (c Call) goesBefore(other Call) bool {
-	if c.Batch != other.Batch {
-		return other.Batch
+	if c.Yields != other.Yields {
+		return other.Yields
 	}
-	if c.Batch && c.Accepted.Equal(other.Accepted) { // rows that start together would each wait for all the others
+	if c.Yields && c.Accepted.Equal(other.Accepted) { // rows that start together would each wait for all the others
 		return c.Ticket < other.Ticket
 	}
 	return !c.Accepted.After(other.Accepted)
 }
 
-// hasRoom reports whether a call can have a slot. A batch row leaves one free for each single payment that waits in the engine.
+// hasRoom reports whether a call can have a slot. One that yields leaves a slot free for each live payment that waits in the engine.
 // Just after a recovery, every call does so for all that have their turn first.
 func (g *Gate) hasRoom(l *lane, call Call) bool {
 	now := g.now()
-	if call.Batch && g.claims.cover(call, now) {
+	if call.Yields && g.claims.cover(call, now) {
 		return false
 	}
 	if l.running > 0 && g.health.onProbation(call, now) { // The last trial has not ended.
@@ -75,8 +75,8 @@ func (g *Gate) hasRoom(l *lane, call Call) bool {
 	case free <= 0:
 	case g.health.place.state != open && now.Sub(g.health.recoveredAt) < oldestFirstFor:
 		free -= g.backlog.queuedBefore(call, now)
-	case call.Batch:
-		free -= g.backlog.queuedBefore(Call{Lane: call.Lane, Batch: true}, now)
+	case call.Yields:
+		free -= g.backlog.queuedBefore(Call{Lane: call.Lane, Yields: true}, now)
 	}
 	return free > 0 && !now.Before(l.restUntil)
 }
@@ -96,7 +96,7 @@ func (g *Gate) queueWait(l *lane, call Call) *Wait {
 		estimate = max(estimate/2, l.restUntil.Sub(now))
 	}
 	estimate = min(estimate, time.Duration(ahead+1)*maxWaitPerCall, maxQueueWait)
-	return &Wait{Reason: "its queue is full", Queued: true, For: max(estimate, linger), Overloaded: long && !call.Batch}
+	return &Wait{Reason: "its queue is full", Queued: true, For: max(estimate, linger), Overloaded: long && !call.Yields}
 }
 
 // linger waits briefly for a slot, and returns nil if none comes. It releases the gate's lock meanwhile.

@@ -153,7 +153,7 @@ func (s PayeeSearch) call(ctx context.Context, at payeePlace) response {
 	if g.Down() || ctx.Err() != nil {
 		return withheld
 	}
-	slot, wait := g.Enter(ctx, gate.Call{Lane: lookupLane, Effect: gate.Read, OnRail: at.OnRail(), Accepted: s.Now(), Batch: true})
+	slot, wait := g.Enter(ctx, gate.Call{Lane: lookupLane, Effect: gate.Read, OnRail: at.OnRail(), Accepted: s.Now(), Yields: true})
 	if wait != nil {
 		return response{Result: rail.Result{State: rail.NotSent, Busy: wait.Queued}}
 	}

@@ -10,12 +10,12 @@ import (
 	"github.com/payhub/payhub/internal/payment"
 )
 
-// Limit makes an executor count each payment against its grant, and then against the limits of its payer. A payment under a named
-// grant counts against no limit of its payer. A return that the executor books frees those limits.
+// Limit makes an executor count each payment against its grant, and then against the limits of its payer. A return that the
+// executor books frees those limits.
 func (s Service) Limit(e *executor.Executor, ofPayers velocity.TenantLimits) {
 	counter, book := starts.NewCounter(s.Engine), s.Returns(inbox.New(s.Engine)).Book
 	e.Limits = func(ctx context.Context, p *payment.Payment, payer payment.Spender) (*payment.Rejection, error) {
-		if rejection, err := counter.Claim(ctx, p); rejection != nil || err != nil || p.Terms.IsGranted() {
+		if rejection, err := counter.Claim(ctx, p); rejection != nil || err != nil || !p.Terms.Meets(payment.PayerLimits) {
 			return rejection, err
 		}
 		return ofPayers.Claim(ctx, p, payer)

@@ -33,9 +33,7 @@ func Require(terms payment.Terms, bound []contract.HookCall) (calls []contract.H
 			continue
 		case call.Hook == contract.HookScreening:
 			checks.Screenings = append(checks.Screenings, call)
-		case terms.PassesOn(), terms.IsGranted(), payment.LeavesSuspense(terms), payment.GoesBackToSuspense(terms):
-			continue
-		case terms.LeavesEscrow() && call.Tenant == terms.Owner():
+		case call.Tenant == terms.Owner() && !terms.Meets(payment.OwnTariff), call.Tenant != terms.Owner() && !terms.Meets(payment.OtherTariff):
 			continue
 		default:
 			checks.FeeHooks, call.QuotedFee = true, cmp.Or(terms.QuotedFee, call.QuotedFee)
