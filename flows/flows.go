@@ -51,9 +51,9 @@ func (f Flow) BPMN() []byte {
 // BuiltInFolder begins the resource name of each built-in flow that a hub deploys, so that a later release knows what it may upgrade.
 const BuiltInFolder = "payhub-built-in/"
 
-// Find is the flow of Catalogue or WithLegs with a process id.
+// Find is the flow of [All] with a process id.
 func Find(processID string) (Flow, bool) {
-	for _, f := range slices.Concat(Catalogue(), WithLegs()) {
+	for _, f := range All() {
 		if f.ProcessID == processID {
 			return f, true
 		}

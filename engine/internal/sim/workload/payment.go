@@ -20,7 +20,7 @@ type payment struct {
 
 // paymentModels returns the built-in flows and a retired one. That runs on jobs, timers and call activities, which the others hardly use.
 func paymentModels() (models []record.DeploymentResource) {
-	for _, f := range append(flows.Catalogue(), flows.WithLegs()...) {
+	for _, f := range flows.All() {
 		models = append(models, record.DeploymentResource{ResourceName: f.File, Resource: f.BPMN()})
 	}
 	const own = retiredflows.LocalTransfer

@@ -83,7 +83,7 @@ func TestLintWarnsOfALoopThatSpinsOrPaysNothing(t *testing.T) {
 }
 
 func TestNoBuiltInFlowHasSuchALoop(t *testing.T) {
-	for _, f := range slices.Concat(flows.Catalogue(), flows.WithLegs()) {
+	for _, f := range flows.All() {
 		if got := loopKinds(t, sdk.Resource{Name: f.File, Content: f.BPMN()}); len(got) > 0 {
 			t.Errorf("%s: %q", f.File, got)
 		}

@@ -15,7 +15,7 @@ import (
 func KeepUsersVersions(ctx context.Context, client *sdk.Client, log *slog.Logger, models []sdk.Resource) ([]sdk.Resource, error) {
 	var ids []string
 	names := map[string]string{}
-	for _, f := range slices.Concat(flows.Catalogue(), flows.WithLegs()) {
+	for _, f := range flows.All() {
 		name := flows.BuiltInFolder + f.File
 		if slices.ContainsFunc(models, func(r sdk.Resource) bool { return r.Name == name }) {
 			ids, names[f.ProcessID] = append(ids, f.ProcessID), name

@@ -45,7 +45,7 @@ func BuiltIn(payments bool) (all []sdk.Resource, _ error) {
 	if !payments {
 		return nil, nil
 	}
-	for _, f := range slices.Concat(flows.Catalogue(), flows.WithLegs()) {
+	for _, f := range flows.All() {
 		all = append(all, sdk.Resource{Name: flows.BuiltInFolder + f.File, Content: f.BPMN()})
 	}
 	return all, nil

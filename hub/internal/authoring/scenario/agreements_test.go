@@ -3,7 +3,6 @@
 package scenario_test
 
 import (
-	"slices"
 	"strings"
 	"testing"
 
@@ -51,7 +50,7 @@ func BenchmarkAPaymentBesideWaitingAgreements(b *testing.B) {
 		b.Fatal(err)
 	}
 	models := []sdk.Resource{linear("waits", waits+`</intermediateCatchEvent>`)}
-	for _, f := range slices.Concat(flows.Catalogue(), flows.WithLegs()) {
+	for _, f := range flows.All() {
 		models = append(models, sdk.Resource{Name: f.File, Content: f.BPMN()})
 	}
 	for b.Loop() {

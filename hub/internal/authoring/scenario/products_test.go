@@ -132,7 +132,7 @@ func runProducts(t testing.TB, source string, further ...sdk.Resource) *scenario
 		t.Fatal(err)
 	}
 	models := append(productModels(), further...)
-	for _, f := range slices.Concat(flows.Catalogue(), flows.WithLegs()) {
+	for _, f := range flows.All() {
 		models = append(models, sdk.Resource{Name: f.File, Content: f.BPMN()})
 	}
 	report, err := scenario.Run(t.Context(), server.WireScenario, models, []string{"gift", "gift-of-excise"}, folder.Files)

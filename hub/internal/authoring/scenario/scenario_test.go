@@ -27,7 +27,7 @@ var withoutLegs = []string{retiredflows.LocalTransfer, retiredflows.MojaloopTran
 func runFiles(t testing.TB, sources ...string) *scenario.Report {
 	t.Helper()
 	var models []sdk.Resource
-	for _, f := range slices.Concat(flows.Catalogue(), flows.WithLegs()) {
+	for _, f := range flows.All() {
 		models = append(models, sdk.Resource{Name: f.File, Content: f.BPMN()})
 	}
 	for _, id := range append([]string{retiredflows.MojaloopExchangeRate, retiredflows.MojaloopExchangeReserve}, withoutLegs...) {
@@ -90,7 +90,7 @@ func TestTheScenarioFilesOfTheProjectPass(t *testing.T) {
 	_, page, _ := strings.Cut(string(read(t, "../../../../docs/reference/scenarios.md")), "```yaml\n")
 	page, _, _ = strings.Cut(page, "```")
 	sources := []string{page, string(read(t, "testdata/hooks.test.yaml")), string(read(t, "testdata/legs.test.yaml"))}
-	for _, f := range slices.Concat(flows.Catalogue(), flows.WithLegs()) {
+	for _, f := range flows.All() {
 		if content := f.Scenarios(); content != nil {
 			sources = append(sources, string(content))
 		}
