@@ -26,8 +26,11 @@ const ResolveOutcome = "resolve-outcome"
 //go:embed local/*.bpmn
 var localFiles embed.FS
 
-// Catalogue lists the flows, called ones before those that call them: the order to deploy them in.
-func Catalogue() []Flow {
+// All lists the built-in flows in the order of their deployment, which has each called flow before its callers.
+func All() []Flow { return slices.Concat(Supporting(), Payments()) }
+
+// Supporting lists the flows that have no money tasks, such as those of hooks, batches and inbound messages.
+func Supporting() []Flow {
 	return slices.Concat(outcomeFlows(), hookFlows(), hubFlows(), inboxFlows(), mojaloopFlows(), requestFlows(), mojaloopRequestFlows(),
 		reaperFlows(), operatorFlows(), batchFlows())
 }

@@ -74,7 +74,7 @@ func read(t *testing.T, f flows.Flow, content []byte) model {
 
 func models(t *testing.T) []model {
 	var out []model
-	for _, f := range flows.Catalogue() {
+	for _, f := range flows.Supporting() {
 		out = append(out, read(t, f, f.BPMN()))
 	}
 	return out
@@ -99,7 +99,7 @@ func withRetired(t *testing.T) []model {
 // allModels adds the flows with legs, which have a vocabulary of their own and do not run on Zeebe.
 func allModels(t *testing.T) []model {
 	out := models(t)
-	for _, f := range flows.WithLegs() {
+	for _, f := range flows.Payments() {
 		out = append(out, read(t, f, f.BPMN()))
 	}
 	return out

@@ -60,13 +60,13 @@ func TestThePagesShowEveryFlow(t *testing.T) {
 	withoutLegs.WriteString(withoutLegsPageHead)
 	others.WriteString(pageHead)
 	// A reader looks for the payment flows before the flows that they call.
-	withLegs := allModels(t)[len(flows.Catalogue()):]
+	withLegs := allModels(t)[len(flows.Supporting()):]
 	supporting := func(m model) bool { return !m.flow.Payment }
 	first := slices.DeleteFunc(slices.Clone(withLegs), supporting)
 	last := slices.DeleteFunc(withLegs, func(m model) bool { return m.flow.Payment })
 	for _, m := range slices.Concat(first, last, models(t)) {
 		page := others
-		if slices.Contains(flows.WithLegs(), m.flow) {
+		if slices.Contains(flows.Payments(), m.flow) {
 			page = payments
 		} else if withoutLegsFiles.MatchString(m.flow.File) {
 			page = withoutLegs

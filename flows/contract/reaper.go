@@ -11,7 +11,7 @@ const HoldCheck = "hold-check"
 // APIHoldCheck is the namespace of the idempotency keys of HoldCheck, which are the references of the holds.
 const APIHoldCheck = "reaper.hold"
 
-// The job types that look after holds without an end, served by internal/phee/reaper.
+// The job types of the reaper, which resolves holds that were neither booked nor released.
 const (
 	// JobHoldsExpired: HoldsExpiredRequest → HoldsExpiredResult. Starts the process HoldCheck for every hold that is there for too
 	// long, once per hold.

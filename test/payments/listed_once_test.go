@@ -14,7 +14,7 @@ import (
 // The operations store lists every instance with a transaction id as a payment, unless it knows the process.
 func TestNoCalledFlowIsListedAsASecondPayment(t *testing.T) {
 	calls := 0
-	for _, f := range flows.Catalogue() {
+	for _, f := range flows.Supporting() {
 		model, err := bpmn.Read(f.File, f.BPMN())
 		if err != nil {
 			t.Fatal(err)

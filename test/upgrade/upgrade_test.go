@@ -133,7 +133,7 @@ func (h *hub) expectFormatOf(release int) {
 
 // checkUpgradedFlows checks that no built-in flow of the release was taken for a user's version.
 func (h *hub) checkUpgradedFlows() {
-	for _, f := range flows.Catalogue() {
+	for _, f := range flows.Supporting() {
 		h.await(flows.BuiltInFolder, func() string {
 			return h.do("POST", "/v2/process-definitions/search", fmt.Sprintf(`{"filter":{"processDefinitionId":%q}}`, f.ProcessID))
 		})

@@ -25,7 +25,7 @@ func chain(jobTypes ...string) develop.Resource {
 }
 
 func TestLintWarnsOfAnEndWithAHoldOpen(t *testing.T) {
-	for _, f := range flows.Catalogue() {
+	for _, f := range flows.Supporting() {
 		if got := lintOne(develop.Resource{Name: f.File, Content: f.BPMN()}, ""); got.Error != "" || len(got.Warnings) > 0 {
 			t.Errorf("%s: %+v", f.File, got)
 		}

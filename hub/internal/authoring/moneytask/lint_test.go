@@ -56,7 +56,7 @@ func process(t *testing.T, id, paths string, elements ...string) *bpmn.Process {
 }
 
 func TestTheReadyFlowsHaveNoWarning(t *testing.T) {
-	for _, f := range flows.WithLegs() {
+	for _, f := range flows.Payments() {
 		p := builtIn(f.ProcessID)
 		if got := Lint([]*bpmn.Process{p})[p]; len(got) > 0 || !In(p, builtIn) {
 			t.Errorf("%s: %q", f.ProcessID, got)

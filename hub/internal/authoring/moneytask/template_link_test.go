@@ -18,7 +18,7 @@ func TestTheBuiltInMoneyTasksNameTheirTemplates(t *testing.T) {
 		ID      string `xml:"modelerTemplate,attr"`
 		Version int    `xml:"modelerTemplateVersion,attr"`
 	}
-	for _, flow := range flows.WithLegs() {
+	for _, flow := range flows.Payments() {
 		var model struct {
 			Tasks []struct {
 				link

@@ -55,7 +55,7 @@ func runFiles(t testing.TB, sources ...string) *scenario.Report {
 		}
 	}
 	covered := []string{retiredflows.LocalTransfer}
-	for _, f := range flows.WithLegs() {
+	for _, f := range flows.Payments() {
 		// The record's task never runs. Only a rail's report starts a return, which test/rails covers.
 		if f.ProcessID != flows.PaymentRecord && f.ProcessID != contract.PaymentRailReturn {
 			covered = append(covered, f.ProcessID)

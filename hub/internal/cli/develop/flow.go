@@ -36,8 +36,8 @@ func flowListCommand(a *kit.App) *cobra.Command {
 		RunE: func(*cobra.Command, []string) error {
 			var list []map[string]any
 			var rows [][]string
-			for _, f := range slices.Concat(flows.WithLegs(), flows.Catalogue()) {
-				legs := slices.Contains(flows.WithLegs(), f)
+			for _, f := range slices.Concat(flows.Payments(), flows.Supporting()) {
+				legs := slices.Contains(flows.Payments(), f)
 				list = append(list, map[string]any{"id": f.ProcessID, "payment": f.Payment, "legs": legs, "summary": f.Summary})
 				rows = append(rows, []string{f.ProcessID, f.Summary})
 			}
@@ -134,7 +134,7 @@ var newFlowID = regexp.MustCompile(`^[A-Za-z_][\w.-]{0,99}$`)
 func renameFlow(flow flows.Flow, id string, files map[string][]byte) error {
 	_, builtIn := flows.Find(id)
 	switch {
-	case !flow.Payment || !slices.Contains(flows.WithLegs(), flow):
+	case !flow.Payment || !slices.Contains(flows.Payments(), flow):
 		return fmt.Errorf("only a payment flow with legs can get a new id, such as %s", contract.PaymentBetweenAccounts)
 	case !newFlowID.MatchString(id):
 		return fmt.Errorf("%q must start with a letter, and have at most 100 letters, digits, '_', '.' and '-'", id)
@@ -172,7 +172,7 @@ func exportFlow(flow flows.Flow, files map[string][]byte) error {
 			files[templateDir+h.Type()+".json"], err = template.Element(h)
 		}
 	}
-	if err == nil && slices.Contains(flows.WithLegs(), flow) { // all of them, because the author will add tasks
+	if err == nil && slices.Contains(flows.Payments(), flow) { // all of them, because the author will add tasks
 		err = addMoneyTemplates(files)
 	}
 	for _, match := range calledProcess.FindAllSubmatch(model, -1) {

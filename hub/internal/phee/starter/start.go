@@ -62,7 +62,7 @@ func needsLegs(r intake.Request) bool {
 }
 
 func hasLegs(flow string) bool {
-	return slices.ContainsFunc(flows.WithLegs(), func(f flows.Flow) bool { return f.ProcessID == flow })
+	return slices.ContainsFunc(flows.Payments(), func(f flows.Flow) bool { return f.ProcessID == flow })
 }
 
 func (l *Launcher) withLegs(ctx context.Context, r intake.Request) (sdk.Instance, bool, error) {

@@ -12,12 +12,8 @@ var paymentFiles embed.FS
 // PaymentRecord is the flow under which the hub brings a payment back into the engine. It moves no money.
 const PaymentRecord = "payment-record"
 
-// All lists the built-in flows, in the order to deploy them in.
-func All() []Flow { return append(Catalogue(), WithLegs()...) }
-
-// WithLegs lists the flows whose money tasks the hub executes. They need payhub's own engine and data format 3, and they call flows
-// of the Catalogue.
-func WithLegs() []Flow {
+// Payments lists the flows whose money tasks the hub executes. They need payhub's own engine, and call flows of [Supporting].
+func Payments() []Flow {
 	flow := func(id string, payment bool, summary string) Flow {
 		return Flow{ProcessID: id, File: "payment/" + id + ".bpmn", files: &paymentFiles, Payment: payment, Summary: summary}
 	}
