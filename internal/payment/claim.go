@@ -15,7 +15,8 @@ type Evidence struct {
 	// Mentions are further references of the money, such as the words of a statement row. One of them may be an account number, so
 	// their key is one that exports mask.
 	Mentions []string `json:"mentionsWithAccountNumber,omitempty"`
-	// MentionedBy is a payment of the same amount that mentions this one's receipt. It may have left the engine, and its claim with it.
+	// MentionedBy is a payment of the same amount that mentions this one's receipt, or has it for another payee. It may have left the
+	// engine, and its claim with it.
 	MentionedBy string `json:"mentionedBy,omitempty"`
 	// Row is true if an operator has credited the money from a statement row.
 	Row bool `json:"row,omitempty"`

@@ -93,6 +93,35 @@ func TestIncomingPaymentIsCreditedOnceAfterItHasExpired(t *testing.T) {
 	})
 }
 
+func TestASecondDepositUnderOneReferenceIsHeldForAnOperator(t *testing.T) {
+	const toShop = `"account":"green-shop"`
+	for _, c := range []struct {
+		name, decision, state, books string
+		wait                         time.Duration
+	}{
+		{"at once", "done", "COMMITTED", "green-1 1025.00, green-shop 25.00", 0},
+		{"a duplicate", "rejected", "ABORTED", "green-1 1025.00", time.Second},
+		{"after the first has expired", "done", "COMMITTED", "green-1 1025.00, green-shop 25.00", 3 * time.Minute},
+	} {
+		withHub(t, c.name, setup{args: []string{"--engine.idempotency.retention", "1m"}}, func(h *hub) {
+			first := h.accepted(h.report("R-1", toGrace, "25"))
+			time.Sleep(c.wait)
+			second := h.accepted(h.report("R-1", toShop, "25"))
+			h.expectAt("/api/v1/work/items?kind=doubts", second)
+			h.expectBooks("green-1 1025.00")
+			h.settle(second, c.decision, c.state)
+			for range 2 { // Both have left the engine the second time.
+				if h.accepted(h.report("R-1", toGrace, "25")) != first || h.accepted(h.report("R-1", toShop, "25")) != second {
+					h.t.Error("a repeated report has another payment")
+				}
+				time.Sleep(3 * time.Minute)
+			}
+			h.expectAt("/api/v1/work/items?kind=doubts", `"items":[]`)
+			h.expectBooks(c.books)
+		})
+	}
+}
+
 func TestIncomingPaymentWithoutAnAccountGoesToSuspense(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		h := start(t, setup{})

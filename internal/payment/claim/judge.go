@@ -3,7 +3,9 @@ package claim
 import (
 	"fmt"
 	"slices"
+	"strings"
 
+	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/flows/contract/money"
 	"github.com/payhub/payhub/internal/payment"
 )
@@ -28,10 +30,13 @@ func worse(c payment.Claim, v verdict) payment.Claim {
 	return c
 }
 
-// judge compares a claimant with an earlier payment that has one of its references. Only the same receipt and amount, from the rail
-// itself on both sides, prove the same money. Anything weaker holds the claimant for an operator.
+// judge compares a claimant with an earlier payment that has one of its references. Only the same receipt, amount and payee, from the
+// rail itself on both sides, prove the same money. Anything weaker holds the claimant for an operator.
 func judge(claimant, holder *payment.Payment, reference string) verdict {
 	if !hasMoney(holder) {
+		return verdict{}
+	}
+	if first := holder.Terms.Evidence.MentionedBy; first != "" && first == claimant.Terms.TransactionID { // The holder is the one in doubt.
 		return verdict{}
 	}
 	if isProvedCollection(claimant) && isCollection(holder) { // The rail has confirmed it as an operation of its own.
@@ -43,10 +48,31 @@ func judge(claimant, holder *payment.Payment, reference string) verdict {
 	switch {
 	case amountOf(claimant) != amountOf(holder):
 		return objection(payment.ClaimDoubtful, holder, "has the same receipt, with %s", amountOf(holder))
+	case HaveOtherPayees(claimant, holder):
+		return objection(payment.ClaimDoubtful, holder, "has the same receipt and amount, for another payee")
 	case !isProved(claimant), !isProved(holder):
 		return objection(payment.ClaimDoubtful, holder, "has the same receipt, and an operator has decided one of the two")
 	}
 	return objection(payment.ClaimLost, holder, "has the same receipt and amount")
+}
+
+// HaveOtherPayees reports whether two reports of a rail name payees that are not known to be the same.
+func HaveOtherPayees(a, b *payment.Payment) bool {
+	ofA, ofB := reportedPayee(a), reportedPayee(b)
+	return ofA != nil && ofB != nil && !slices.ContainsFunc(ofA, func(name contract.Party) bool { return slices.Contains(ofB, name) })
+}
+
+// reportedPayee returns the payee of a report, and its account once that is known. It is nil if the rail has named none: the account
+// is blank, or an operator or a caller has chosen it.
+func reportedPayee(p *payment.Payment) []contract.Party {
+	t := p.Terms
+	if isCollection(p) || t.ReturnOf != "" || t.Evidence.Row || strings.Trim(t.Payee.ID, `" `) == "" {
+		return nil
+	}
+	if l := p.Leg(payment.PayeeLeg); l != nil && l.Role == payment.RolePayee && l.Account != "" {
+		return []contract.Party{t.Payee, {Type: "ACCOUNT_ID", ID: l.Account}}
+	}
+	return []contract.Party{t.Payee}
 }
 
 // judgeMention covers a reference that may be no receipt, such as a loan's number that comes again each month. Its reason does not

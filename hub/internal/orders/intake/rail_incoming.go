@@ -128,7 +128,8 @@ func (s *Service) receive(ctx context.Context, on *places.Configured, report Rep
 	if err != nil {
 		return Accepted{}, ErrNoCapabilities
 	}
-	if report.Account != nil {
+	typed := report.Account
+	if typed != nil {
 		in := rail.Incoming{ProviderReference: report.ProviderReference, Payer: report.Payer, Account: *report.Account, Amount: amount}
 		in.Unverified = report.unverified
 		collection, err := places.Collections{Engine: on.Engine, Read: journal.Read}.Claim(ctx, on.Place, in, key)
@@ -143,38 +144,44 @@ func (s *Service) receive(ctx context.Context, on *places.Configured, report Rep
 	}
 	// The hash has only the amount, because a confirmation and a statement may spell the same parties differently.
 	once := sdk.Once{OnceKey: key, BodyHash: Hash([]byte(amount.String())), ProcessID: flow, Variables: map[string]string{"note": report.Note}}
-	terms := report.terms(on, key.Key, amount)
-	return s.startIncoming(ctx, receipt, Request{Once: once, Terms: terms})
+	r := Request{Once: once, Terms: report.terms(on, key.Key, amount)}
+	accepted, first, err := s.startIncoming(ctx, receipt, r)
+	if err == nil && first != nil && namesOtherPayee(r.Terms, typed, first) {
+		return s.startSecondDeposit(ctx, r)
+	}
+	return accepted, err
 }
 
-func (s *Service) startIncoming(ctx context.Context, receipt receipts.Receipt, r Request) (Accepted, error) {
+// startIncoming also returns the payment that has had the report's key before, if there is one.
+func (s *Service) startIncoming(ctx context.Context, receipt receipts.Receipt, r Request) (_ Accepted, first *payment.Payment, _ error) {
 	record, err := s.recordOf(ctx, receipt, r.Terms)
 	if err != nil {
-		return Accepted{}, err
+		return Accepted{}, nil, err
 	}
-	switch first := record.Credit; {
+	switch first = record.Credit; {
 	case first == nil:
 		r.Terms.Evidence.MentionedBy = record.MentionedBy
 		r.Terms.Evidence.BeforeRecords = r.Terms.PaidAt != 0 && !s.Archive.Keeps(time.UnixMilli(r.Terms.PaidAt))
 	case first.Terms.TransactionID == r.Terms.TransactionID:
-		return Accepted{Key: r.Once.OnceKey, Repeated: true}, s.checkRepeat(first.Terms, r.Terms)
+		return Accepted{Key: r.Once.OnceKey, Repeated: true}, first, s.checkRepeat(first.Terms, r.Terms)
 	case r.Terms.Evidence.Row:
-		return Accepted{}, &ConflictError{Reason: "the row names the payment " + first.Terms.TransactionID + ", so match it to that"}
+		return Accepted{}, nil, &ConflictError{Reason: "the row names the payment " + first.Terms.TransactionID + ", so match it to that"}
 	default:
-		return Accepted{Key: entry.KeyOf(first.Terms), Repeated: true}, nil
+		return Accepted{Key: entry.KeyOf(first.Terms), Repeated: true}, nil, nil
 	}
 	accepted, err := s.start(ctx, r)
 	if errors.Is(err, sdk.ErrKeyReused) {
-		return accepted, anotherAmount(r.Once.Key)
+		return accepted, nil, anotherAmount(r.Once.Key)
 	}
 	if err != nil || !accepted.Repeated {
-		return accepted, err
+		return accepted, nil, err
 	}
 	view, err := s.Engine.Lookup(ctx, accepted.Key)
-	if err == nil {
-		err = s.checkRepeat(journal.Read(view).Terms, r.Terms)
+	if err != nil {
+		return accepted, nil, err
 	}
-	return accepted, err
+	first = journal.Read(view)
+	return accepted, first, s.checkRepeat(first.Terms, r.Terms)
 }
 
 func (in Report) terms(on *places.Configured, id string, amount money.Amount) payment.Terms {

@@ -3,6 +3,8 @@ package intake
 import (
 	"context"
 	"errors"
+	"fmt"
+	"strconv"
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
@@ -10,6 +12,8 @@ import (
 	"github.com/payhub/payhub/hub/internal/execution/receipts"
 	"github.com/payhub/payhub/hub/internal/records/archive"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/claim"
+	"github.com/payhub/payhub/internal/payment/journal"
 )
 
 // recordOf reads a receipt's record. Its credit is set only if the report's own key would not lead to it: it is another payment, or one
@@ -65,6 +69,29 @@ func railsDisagree(all places.Set, first, report payment.Terms) bool {
 		return false
 	}
 	return first.Payer != report.Payer || first.Payee != report.Payee
+}
+
+// namesOtherPayee reports whether a report names another payee than the first one with its reference. typed is its account before the
+// rail's references have mapped it, or nil. The first report may have come before there was a rule for that text.
+func namesOtherPayee(report payment.Terms, typed *string, first *payment.Payment) bool {
+	if was := first.Terms.Payee; typed != nil && was.Type == "ACCOUNT_ID" && (was.ID == *typed || was.ID == strconv.Quote(*typed)) {
+		return false
+	}
+	return claim.HaveOtherPayees(first, &payment.Payment{Terms: report})
+}
+
+// startSecondDeposit gives a report its own payment, once for each payee. Its claim holds it for an operator, also after the first
+// payment's claim has expired, because the provider may have reused the reference or corrected the account.
+func (s *Service) startSecondDeposit(ctx context.Context, r Request) (Accepted, error) {
+	first, payee := r.Terms.TransactionID, r.Terms.Payee
+	id := journal.TransactionID(first, "another payee", fmt.Sprintf("%q %q %q", payee.Type, payee.ID, payee.SubID))
+	r.Once.Key, r.Terms.TransactionID, r.Terms.Evidence.MentionedBy = id, id, first
+	brief, cancel := context.WithTimeout(ctx, archive.OptionalTimeout)
+	defer cancel()
+	if _, _, err := s.Archive.ExpiredPayment(brief, id, func(*payment.Payment) bool { return true }); err == nil {
+		return Accepted{Key: r.Once.OnceKey, Repeated: true}, nil
+	}
+	return s.start(ctx, r)
 }
 
 func anotherAmount(id string) error {
