@@ -15,7 +15,7 @@ const eventsPerBlock = 128
 
 // noteEvent records a payment as it is after the entry with index i of a change.
 func noteEvent(t *transaction, key int64, change *PaymentChange, i int, p *payment.Payment, kind public.Change, traceParent string) {
-	if kind == public.Unchanged || i >= len(change.Positions) {
+	if kind == public.Unchanged || i >= len(change.Positions) || public.ContinuesRequest(p) {
 		return
 	}
 	snapshot, err := json.Marshal(p)

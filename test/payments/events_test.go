@@ -67,6 +67,24 @@ func TestTheFeedHasEachStateForBothSides(t *testing.T) {
 	}
 }
 
+func TestARefundIsReceivedOnce(t *testing.T) {
+	starts := map[string]func(testing.TB, string, ...string) *dev.Process{"with legs": dev.Start, "without legs": dev.StartWithoutLegs}
+	for name, start := range starts {
+		hubtest.Run(t, name, func(t *testing.T) {
+			p := start(t, "")
+			paid := p.Begin("paid", dev.TransferBody("10.50", "USD"))
+			p.AwaitEnd(paid)
+			var refund struct{ TransactionID string }
+			p.Ask(http.MethodPost, "/channel/transfer/"+paid+"/refund", "{}",
+				"Content-Type: application/json", "Platform-TenantId: "+dev.PayeeBank, "X-CorrelationID: refund").JSON(t, &refund)
+			want := []string{"payment.received", "payment.reserved", "payment.committed"}
+			if got := awaitEvents(t, p, dev.PayeeBank, refund.TransactionID, "payment.committed"); !slices.Equal(got, want) {
+				t.Errorf("the refund has the events %v, want %v", got, want)
+			}
+		})
+	}
+}
+
 func TestACursorOfAnotherLogIsGone(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		var page struct{ Next string }
@@ -95,7 +113,9 @@ func TestAPayerLearnsOfARequestFromTheFeed(t *testing.T) {
 			payee.call("POST /v1/payments", decision, request, http.StatusCreated, &created)
 			awaitEvents(t, payee.Process, dev.PayerBank, created.ID, "payment.updated")
 			payee.Ask(http.MethodPost, "/v1/payments/"+created.ID+"/"+decision, "", "Platform-TenantId: "+dev.PayerBank)
-			awaitEvents(t, payee.Process, dev.PayeeBank, created.ID, last)
+			if got := awaitEvents(t, payee.Process, dev.PayeeBank, created.ID, last); slices.Contains(got[1:], "payment.received") {
+				t.Errorf("the request is received twice: %v", got)
+			}
 		}
 	})
 }

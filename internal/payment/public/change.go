@@ -52,6 +52,14 @@ func (t *Tracker) Observe(p *payment.Payment) Change {
 	return Unchanged
 }
 
+// ContinuesRequest reports whether a payment has just started as the transfer of a refund or of a request to pay. Callers know both by
+// one id, so the request's event has already announced it as RECEIVED.
+func ContinuesRequest(p *payment.Payment) bool {
+	// A request that a scheme has sent has no events, and gives its transfer no time. A flow without legs records none.
+	wasAnnounced := p.History.Original.CreatedAt != 0 || p.Inferred != nil
+	return p.History.Length == 1 && ID(p.Terms) != p.Terms.TransactionID && wasAnnounced && p.Status().State == contract.Received
+}
+
 // EventID identifies the event of a journal entry in every stream. A restore reuses keys and sequence numbers, so the entry's time,
 // in ms since the epoch, is part of it.
 func EventID(transactionID string, instance int64, sequence int32, at int64) string {
