@@ -637,6 +637,9 @@ type Payment struct {
 
 	// Version Grows with every change, and may also grow without one.
 	Version int `json:"version"`
+
+	// Void The payment is ABORTED, and certainly unpaid. Pay again only if this is true. If it becomes true later, an event follows.
+	Void bool `json:"void,omitempty,omitzero"`
 }
 
 // PaymentRequest defines model for PaymentRequest.

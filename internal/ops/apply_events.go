@@ -22,7 +22,7 @@ func noteEvent(t *transaction, key int64, change *PaymentChange, i int, p *payme
 	t.fail(err)
 	t.events = append(t.events, PaymentEvent{
 		Progress:    Progress{Position: change.Positions[i], Timestamp: change.Journal[i].At.UnixMilli()},
-		InstanceKey: key, Updated: kind == public.Updated, Tenants: public.Audience(p, journal.Entry(change.Journal[i])), Snapshot: snapshot,
+		InstanceKey: key, Updated: kind != public.NewState, Tenants: public.Audience(p, journal.Entry(change.Journal[i])), Snapshot: snapshot,
 		topics: public.Topics(p), isCompact: isCompact(p), TraceParent: traceParent,
 	})
 }

@@ -18,6 +18,8 @@ type Inferred struct {
 	PaidByOwnTask bool `json:"paidByOwnTask,omitempty"`
 	// Request is set for a request to pay or a refund that has no transfer.
 	Request RequestStage `json:"request,omitempty"`
+	// Void is true if that request was rejected, so that it starts none.
+	Void bool `json:"void,omitempty"`
 	// Prompt is set while the payer of a request to pay is to enter a one-time password at the payee's device.
 	Prompt *contract.PasswordQuestion `json:"-"`
 }
@@ -128,7 +130,12 @@ func MayCancel(p *Payment) bool { return p.Inferred == nil && isCancellable(p) }
 
 // IsVoid reports whether a payment has moved no money and will move none. A rejection that its place has not confirmed, such as an
 // operator's, may still turn into a success. A flow without legs proves nothing.
-func IsVoid(p *Payment) bool { return p.Inferred == nil && isProvenVoid(p) }
+func IsVoid(p *Payment) bool {
+	if p.Inferred != nil {
+		return p.Inferred.Void
+	}
+	return isProvenVoid(p)
+}
 
 // IsReplaceable reports whether another attempt may take the place of a payment. It must be void. A flow without legs has no better
 // proof of that than the state ABORTED.

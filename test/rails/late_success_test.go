@@ -24,6 +24,41 @@ func TestTheLateSuccessOfACancelledPayoutOpensAnException(t *testing.T) {
 	})
 }
 
+// failByDecision returns a payout that an operator has rejected while its rail does not respond.
+func failByDecision(h *hub) (id string) {
+	h.adapter.respond(lost, lost)
+	id = h.payOut("10")
+	time.Sleep(10 * time.Minute)
+	h.expectAt("/api/v1/transfers/"+id, `"state":"IN_DOUBT"`)
+	h.decidePending(id, "rejected", "ABORTED")
+	time.Sleep(time.Minute)
+	return id
+}
+
+func TestOnlyAPaymentThatIsCertainlyUnpaidIsVoid(t *testing.T) {
+	withHub(t, "in the API and its events", setup{}, func(h *hub) {
+		green, blue := v1Clients(h)
+		expectVoid := func(id string, want bool) {
+			h.t.Helper()
+			time.Sleep(5 * time.Second) // The feed catches up.
+			read, last := green.payment("GET /payments/"+id, "", `"state":"ABORTED"`), green.lastEvents()[id]
+			if read.Void != want || last.Void != want {
+				h.t.Errorf("void is %t, and %t in the last event; want %t for %+v", read.Void, last.Void, want, read.Failure)
+			}
+		}
+		expectVoid(green.payment(createPayment, v1Order(greenParty, blueParty, "5000", "")).ID, true)
+		declined := blue.payment(createPayment, v1Order(greenParty, blueParty, "25", "")).ID
+		green.payment("POST /payments/"+declined+"/cancel", "{}")
+		expectVoid(declined, true)
+
+		decided := failByDecision(h)
+		expectVoid(decided, false)
+		h.adapter.respond(rejected, rejected)
+		time.Sleep(time.Hour)
+		expectVoid(decided, true)
+	})
+}
+
 func TestALateSuccessStopsTheAttemptThatWaits(t *testing.T) {
 	withHub(t, "for float", setup{}, func(h *hub) {
 		h.adapter.respond(floatEmpty, floatEmpty)

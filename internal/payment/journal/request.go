@@ -156,11 +156,18 @@ func (r *Request) Payment() *payment.Payment {
 		return nil
 	case !r.Ended:
 	case outcome.State == contract.RequestRejected:
-		status = contract.Status{State: contract.Aborted, Code: outcome.Code, Reason: outcome.Reason}
+		return r.Rejected(outcome.Code, outcome.Reason)
 	default:
 		status = StatusOfVariables(results)
 	}
 	return r.WithStatus(status)
+}
+
+// Rejected is [Request.Payment] for a request that has ended with a rejection. If it went over a scheme, its payer may still pay.
+func (r *Request) Rejected(code contract.Code, reason string) *payment.Payment {
+	p := r.WithStatus(contract.Status{State: contract.Aborted, Code: code, Reason: reason})
+	p.Inferred.Void = r.Terms.PayerRail == ""
+	return p
 }
 
 // WithStatus is [Request.Payment] for a status that is known from elsewhere.

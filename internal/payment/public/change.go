@@ -19,8 +19,10 @@ const (
 	Unchanged Change = iota
 	// NewState means that the payment has another state.
 	NewState
-	// Updated means that the next action has changed, or any field of a final payment.
+	// Updated means that the next action has changed, or any field of a final payment but Void.
 	Updated
+	// VoidChanged means that nothing but Void has changed. The audit stream lacks that field, and its chain must not get a further event.
+	VoidChanged
 )
 
 // Tracker decides which entries of one journal are events. The zero value is before the first entry.
@@ -30,17 +32,19 @@ type Tracker struct {
 	action      *NextAction
 	questions   []payment.Question
 	final       *Payment
+	isVoid      bool
 }
 
 // Observe compares a payment with that of the previous call.
 func (t *Tracker) Observe(p *payment.Payment) Change {
-	before := *t
+	before, wasVoid := *t, t.isVoid
 	*t = Tracker{state: p.Status().State, awaitsPayer: payment.StageOf(p) == payment.RequestAwaitsPayer, action: nextAction(p)}
 	t.questions = payment.OpenQuestions(p)
 	if t.state.Final() {
 		t.final = new(Of(p, Auditor()))
-		t.final.Version = 0
+		t.isVoid, t.final.Void, t.final.Version = t.final.Void, false, 0
 	}
+	before.isVoid = t.isVoid
 	switch {
 	case p.History.Repeating: // A receiver would keep this state, because it drops the repeated outcome as a duplicate.
 		return Unchanged
@@ -48,6 +52,8 @@ func (t *Tracker) Observe(p *payment.Payment) Change {
 		return NewState
 	case !reflect.DeepEqual(*t, before):
 		return Updated
+	case t.isVoid != wasVoid:
+		return VoidChanged
 	}
 	return Unchanged
 }

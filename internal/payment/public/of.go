@@ -22,6 +22,7 @@ func Of(p *payment.Payment, v Viewer) Payment {
 	}
 	if status.State.Final() {
 		shown.CompletedAt = timeOf(p.History.CompletedAt())
+		shown.Void = payment.IsVoid(p) && !payment.MayRepeat(p) && len(p.Flow.Repeats) == 0
 	}
 	if sight.Order {
 		shown.Reference, shown.Metadata = t.Labels.Reference, t.Labels.Metadata

@@ -25,6 +25,8 @@ type Payment struct {
 	NextAction *NextAction `json:"nextAction,omitempty"`
 	// Failure says why the payment is ABORTED or IN_DOUBT.
 	Failure *Failure `json:"failure,omitempty"`
+	// Void is true if the payment is certainly unpaid, and no repeat can take its place. Only then may its caller pay again.
+	Void bool `json:"void,omitempty"`
 	// MayRepeat is true while the flow of an ABORTED collection may still collect its money by a repeat.
 	MayRepeat bool `json:"mayRepeat,omitempty"`
 	Effects

@@ -216,7 +216,7 @@ func rejectedRequest(row ops.Transfer) *payment.Payment {
 	if d.Original == "" {
 		request.Terms.Kind = payment.KindRequest
 	}
-	return request.WithStatus(contract.Status{State: contract.Aborted, Code: contract.Code(d.Code), Reason: row.Reason})
+	return request.Rejected(contract.Code(d.Code), row.Reason)
 }
 
 // The bounds of the time between two reads of a payment for whose next change the engine cannot wait.

@@ -636,6 +636,8 @@ class Payment(Message):
     """When the payment is aborted if it has not been sent."""
     next_action: NextAction | None = None
     failure: Failure | None = None
+    void: bool | None = None
+    """The payment is ABORTED, and certainly unpaid. Pay again only if this is true. If it becomes true later, an event follows."""
     may_repeat: bool | None = None
     """The collection is ABORTED, and its flow may still try it again. Cancel it to stop that."""
     grant: str | None = None

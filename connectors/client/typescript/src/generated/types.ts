@@ -486,6 +486,8 @@ export interface components {
             expiresAt?: string;
             nextAction?: components["schemas"]["NextAction"];
             failure?: components["schemas"]["Failure"];
+            /** @description The payment is ABORTED, and certainly unpaid. Pay again only if this is true. If it becomes true later, an event follows. */
+            void?: boolean;
             /** @description The collection is ABORTED, and its flow may still try it again. Cancel it to stop that. */
             mayRepeat?: boolean;
             /** @description The tenant's named grant under which a flow has started this payment. */

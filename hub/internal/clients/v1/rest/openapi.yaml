@@ -1153,6 +1153,9 @@ components:
         expiresAt: {type: string, format: date-time, description: When the payment is aborted if it has not been sent.}
         nextAction: {$ref: '#/components/schemas/NextAction'}
         failure: {$ref: '#/components/schemas/Failure'}
+        void:
+          type: boolean
+          description: The payment is ABORTED, and certainly unpaid. Pay again only if this is true. If it becomes true later, an event follows.
         mayRepeat: {type: boolean, description: 'The collection is ABORTED, and its flow may still try it again. Cancel it to stop that.'}
         grant: {type: string, description: The tenant's named grant under which a flow has started this payment.}
         failedStarts:
