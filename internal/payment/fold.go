@@ -331,5 +331,6 @@ func (p *Payment) noteOutcome(now int64) {
 	if h.First == "" {
 		h.First = final
 	}
+	h.AbortedLater = h.AbortedLater || h.First == contract.Committed && final == contract.Aborted
 	h.Final, h.ChangedAt = final, now
 }

@@ -15,6 +15,13 @@ func IsOverturned(p *Payment) bool {
 	return slices.ContainsFunc(p.Admitted(), (*Operation).isContradicted)
 }
 
+// HasSucceededLate reports whether a payment is paid after its caller was told that it had failed. A collection whose receipt is not
+// claimed yet may still turn out to be another payment's money.
+func HasSucceededLate(p *Payment) bool {
+	h := p.History
+	return (h.First == contract.Aborted || h.AbortedLater || h.Unwanted) && p.MustComplete() && !p.awaitsClaim()
+}
+
 func (o *Operation) isContradicted() bool {
 	switch {
 	case !o.Unverified:

@@ -93,6 +93,8 @@ type History struct {
 	// First is the first final state. Final is the current one, and empty while the payment is not final.
 	First contract.State `json:"first,omitempty"`
 	Final contract.State `json:"final,omitempty"`
+	// AbortedLater is true if the payment was COMMITTED at first, and has been ABORTED at any time since.
+	AbortedLater bool `json:"abortedLater,omitempty"`
 	// ChangedAt is when the payment last became final or was reopened. Reopened counts how often it left a final state.
 	ChangedAt int64 `json:"changedAt,omitempty"`
 	Reopened  int   `json:"reopened,omitempty"`

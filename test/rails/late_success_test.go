@@ -35,6 +35,33 @@ func failByDecision(h *hub) (id string) {
 	return id
 }
 
+func TestEveryLateSuccessOpensAnException(t *testing.T) {
+	for name, fail := range map[string]func(*hub) string{
+		"after an operator's decision": failByDecision,
+		"after a rejection": func(h *hub) string {
+			id := pendingPayout(h, "P-1")
+			h.adapter.respond(rejected, rejected)
+			return id
+		},
+		"after a decided success that the rail has denied": func(h *hub) string {
+			id := pendingPayout(h, "P-1")
+			h.decidePending(id, "done", "COMMITTED")
+			h.adapter.respond(rejected, rejected)
+			return id
+		},
+	} {
+		withHub(t, name, setup{}, func(h *hub) {
+			id := fail(h)
+			h.await(id, "ABORTED")
+			h.adapter.respond(done, done)
+			push(h, `{"reference":"`+id+`:payout","state":"done","providerReference":"P-1"}`, 200)
+			h.await(id, "COMMITTED")
+			h.expectAt("/api/v1/work/items?kind=exceptions", "payment.succeeded-late", id)
+			h.expectBooks("green-1 990.00")
+		})
+	}
+}
+
 func TestOnlyAPaymentThatIsCertainlyUnpaidIsVoid(t *testing.T) {
 	withHub(t, "in the API and its events", setup{}, func(h *hub) {
 		green, blue := v1Clients(h)

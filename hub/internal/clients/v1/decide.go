@@ -232,7 +232,7 @@ func (h payments) signal(ctx context.Context, p found, name string, s payment.Si
 	return h.find.byKey(ctx, p.key)
 }
 
-// noteUnwanted lets a late success of a cancelled payment open an exception. That of an expired payment always does.
+// noteUnwanted records that the caller has given up a payment which its rail may still execute.
 func noteUnwanted(ctx context.Context, engine *sdk.Client, p found) error {
 	if p.view.Key == 0 || !payment.FailedAtRail(p.Payment) {
 		return nil

@@ -30,16 +30,15 @@ func (d *delivery) announceContradiction(ctx context.Context) error {
 	return d.safeguards.OpenException(ctx, d.payment, messageContradicted, o.Reason)
 }
 
-// announceLateSuccess opens an exception for a payment that a rail has executed after its cancellation.
+// announceLateSuccess opens an exception for a payment that is paid after it has failed. The hub cannot see whether its caller has paid
+// again under a new key.
 func announceLateSuccess(ctx context.Context, d *delivery) error {
-	p := d.payment
-	isExecuted := func(o *payment.Operation) bool { return p.PlaceOf(o).OnRail() && isConfirmed(o) }
-	if !p.History.Unwanted || !slices.ContainsFunc(p.Operations, isExecuted) {
+	if !payment.HasSucceededLate(d.payment) {
 		return nil
 	}
-	const reason = "the rail has executed a payment that it had rejected, and that its caller has cancelled. The hub books it. " +
-		"Ask the caller whether the money must go back, and then dismiss this"
-	return d.safeguards.OpenException(ctx, p, messageSucceededLate, reason)
+	const reason = "the payment has succeeded after it had failed. The hub books it. Its caller may have cancelled it or paid again, " +
+		"so ask the caller whether the money must go back, and then dismiss this"
+	return d.safeguards.OpenException(ctx, d.payment, messageSucceededLate, reason)
 }
 
 const messageCollectedTwice = "payment.collected-twice"

@@ -44,7 +44,7 @@ export const workEn = {
   'item.exceptions.late': 'A message about {amount} arrived when its payment no longer waited for it.',
   'item.exceptions.late.short': 'A message arrived when its payment no longer waited for it.',
   'item.exceptions.payment.contradicted': 'An operator recorded a payment as paid, but its provider or account system denies that. What is left of its money must go back.',
-  'item.exceptions.payment.succeeded-late': 'A rail has made a payment that was cancelled.',
+  'item.exceptions.payment.succeeded-late': 'A payment has succeeded after it had failed.',
   'item.exceptions.batch.row-paid-twice': 'A row of a batch may have been paid twice.',
   'item.exceptions.rail.credited-twice': 'Two payments have credited the same receipt.',
   'item.exceptions.rail.other-outcome': 'A rail reports that a payment failed, after it had reported a success.',

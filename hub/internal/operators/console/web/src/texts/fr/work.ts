@@ -45,7 +45,7 @@ export const workFr: Record<keyof typeof workEn, string> = {
   'item.exceptions.late': 'Un message portant sur {amount} est arrivé alors que son paiement ne l’attendait plus.',
   'item.exceptions.late.short': 'Un message est arrivé alors que son paiement ne l’attendait plus.',
   'item.exceptions.payment.contradicted': 'Un paiement déclaré payé est démenti par le prestataire ou le système de comptes. Ce qu’il en reste doit être restitué.',
-  'item.exceptions.payment.succeeded-late': 'Un rail a exécuté un paiement annulé.',
+  'item.exceptions.payment.succeeded-late': 'Un paiement a abouti après avoir échoué.',
   'item.exceptions.batch.row-paid-twice': 'Une ligne d’un lot a peut-être été payée deux fois.',
   'item.exceptions.rail.credited-twice': 'Deux paiements ont crédité le même reçu.',
   'item.exceptions.rail.other-outcome': 'Un rail signale l’échec d’un paiement qu’il avait déclaré réussi.',
