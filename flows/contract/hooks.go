@@ -110,8 +110,9 @@ type HookCall struct {
 	MaxFee money.FeeBound `json:"maxFee,omitzero"`
 	// FeeID is the id of the hook's fee. It is empty for the [DefaultFeeID].
 	FeeID string `json:"id,omitempty"`
-	// FeeIDs are those of all the tenant's fees, apart from the defaults. A hook may read each.
-	FeeIDs []string `json:"feeIds,omitempty"`
+	// FeeIDs are those of the fees that the hook may read. Without OnlyFeeIDs, as an earlier release wrote it, it may also read the defaults.
+	FeeIDs     []string `json:"feeIds,omitempty"`
+	OnlyFeeIDs bool     `json:"onlyFeeIds,omitempty"`
 }
 
 // IsCheck reports whether a payment has to pass the hook before money moves.

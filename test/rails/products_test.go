@@ -191,11 +191,14 @@ func TestConfigApplyRejectsBadProducts(t *testing.T) {
 		h := startDev(t)
 		deploy(h, table(t, "tariff", "role", `"payer"`, "1", "0"))
 		deploy(h, table(t, "excise", "role", `"payer"`, "payment.fees.levy * 0.2", "0"))
+		deploy(h, table(t, "vat", "role", `"payer"`, "payment.fees.tariff * 0.2", "0"))
 		h.run("config", "apply", settingsFile(t, tenantsWith("hooks: {payer: {fees: [{decision: tariff, id: levy}, {decision: excise}]}}")))
 		for hooks, want := range map[string]string{
 			"committed: [{process: nothing}]":                                `the process "nothing" is not deployed`,
 			"fees: [{decision: tariff}, {decision: excise}]":                 `two fees have the id "tariff"`,
 			"screening: [" + strings.Repeat("{decision: tariff},", 17) + "]": "takes at most 16",
+			"fees: [{decision: excise}, {decision: tariff, id: levy}]":       "has no fee with that id",
+			"fees: [{decision: tariff, id: levy}, {decision: vat, id: vat}]": "has no fee with that id",
 			"fees: [{decision: excise}]":                                     "has no fee with that id",
 		} {
 			code, out, errs := h.Command("config", "apply", settingsFile(t, tenantsWith("hooks: {payer: {"+hooks+"}}")))

@@ -55,7 +55,7 @@ func CheckDeployment(tenants *tenant.Directory, name string, content []byte) err
 	}
 	samples := hooks.Samples()
 	for _, t := range tenants.All() {
-		samples["hook"]["payment"] = withOwnFields(hooks.SampleWith(t.ReadAttributes(), t.FeeIDs()), content)
+		samples["hook"]["payment"] = withOwnFields(hooks.SampleWith(t.ReadAttributes(), feesIn(content)), content)
 		uses := decisionUses(t)
 		for _, d := range model.Decisions {
 			use, bound := uses[d.ID]
@@ -66,6 +66,11 @@ func CheckDeployment(tenants *tenant.Directory, name string, content []byte) err
 			if unlisted := fieldlint.Unlisted(t, AttributesIn(content)); use == "hook" && len(unlisted) > 0 {
 				err = errors.New(unlisted[0])
 			}
+			for _, call := range t.AllHooks() {
+				if err == nil && call.Decision == d.ID {
+					err = CheckFees(call, content)
+				}
+			}
 			if err != nil {
 				return fmt.Errorf("'%s' cannot be a %s of tenant %q: %w", name, use, t.ID, err)
 			}
@@ -74,12 +79,18 @@ func CheckDeployment(tenants *tenant.Directory, name string, content []byte) err
 	return nil
 }
 
-// CheckFees rejects a DMN file that reads a fee which a tenant does not have.
-func CheckFees(t tenant.Tenant, content []byte) error {
-	known := append(t.FeeIDs(), contract.FeeTariff, contract.FeePayeeTariff)
+// CheckFees rejects a hook's decision that reads a fee which no earlier hook charges. Another decision of its file may read that fee.
+func CheckFees(call contract.HookCall, content []byte) error {
+	model, err := dmn.Parse(call.Decision, content, dmn.Options{})
+	if err != nil {
+		return err
+	}
 	for _, id := range feesIn(content) {
-		if !slices.Contains(known, id) {
-			return fmt.Errorf("it reads payment.fees.%s, and tenant %q has no fee with that id", id, t.ID)
+		sample := HookSample(content)
+		fields := withOwnFields(sample["payment"].(map[string]any), content)
+		delete(fields[hooks.FieldFees].(map[string]any), id)
+		if !slices.Contains(call.FeeIDs, id) && Check(model, call.Decision, sample) != nil {
+			return fmt.Errorf("it reads payment.fees.%s, and tenant %q has no fee with that id before this hook", id, call.Tenant)
 		}
 	}
 	return nil

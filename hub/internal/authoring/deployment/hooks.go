@@ -39,7 +39,7 @@ func hookProcesses(t tenant.Tenant) []contract.HookCall {
 }
 
 // CheckNewHooks rejects the bindings that next adds, if the operations store has a faulty model for one. Running hooks stay, unless the
-// tenant's fees get other ids, which they may read.
+// fees that they may read change.
 func CheckNewHooks(ctx context.Context, store *ops.Store, current, next *tenant.Directory) error {
 	var wrong []error
 	for _, t := range next.All() {
@@ -75,7 +75,7 @@ func checkHookModel(ctx context.Context, store *ops.Store, t tenant.Tenant, call
 	}
 	text, err := finder.DecisionXML(ctx, found.Items[0].RequirementsKey)
 	if err == nil {
-		err = decisionlint.CheckFees(t, []byte(text))
+		err = decisionlint.CheckFees(call, []byte(text))
 	}
 	if err != nil {
 		return fmt.Errorf("the decision %q: %w", call.Decision, err)

@@ -46,15 +46,22 @@ func forbiddenTasks(p *bpmn.Process, hook string) (found []string) {
 	return found
 }
 
-// withFees limits the fees of a hook's payment to those of its tenant.
+// noFees is an object without fields, whereas any other schema without properties allows every field.
+var noFees = object(nil)
+
+// withFees limits the fees of a hook's payment to those that it may read.
 func withFees(s scope, call contract.HookCall) scope {
 	if call.Hook == contract.HookNotification {
 		return s
 	}
 	fees := variables{}
-	for _, id := range append([]string{contract.FeeTariff, contract.FeePayeeTariff}, call.FeeIDs...) {
+	for _, id := range call.FeeIDs {
 		fees[id] = schema.For[int]()
 	}
-	s.known["payment"] = with(s.known["payment"], variables{hooks.FieldFees: object(fees)})
+	shape := noFees
+	if len(fees) > 0 {
+		shape = object(fees)
+	}
+	s.known["payment"] = with(s.known["payment"], variables{hooks.FieldFees: shape})
 	return s
 }

@@ -44,6 +44,9 @@ func (s scope) problem(r feel.Read) string {
 		if kind := kindOf(shape); kind != "" && kind != "context" {
 			return fmt.Sprintf("%s is always null, because %s is a %s", path, parent, kind)
 		}
+		if shape == noFees {
+			return fmt.Sprintf("%s is always null, because no fees hook runs before this one", path)
+		}
 		fields := fieldsOf(shape)
 		if len(fields) == 0 { // a list, a map or any value
 			return ""

@@ -60,6 +60,7 @@ func productModels() []sdk.Resource {
 	return []sdk.Resource{
 		{Name: "excise.dmn", Content: []byte(excise)},
 		linear("flat-fee", scriptNode("fee", "1")),
+		linear("tax", scriptNode("fee", "payment.fees.tariff * 0.2")),
 		linear("fee-by-count", count, scriptNode("fee", "tally.count / 100")),
 		linear("fee-by-month", serviceNode("payhub.payment.tally", `{name: "month", key: [payment.payerAccount, `+month+`], window: "P31D"}`),
 			scriptNode("fee", "tally.count - 1")),
@@ -95,6 +96,9 @@ func TestBadHooksHaveClearErrors(t *testing.T) {
 	for settings, want := range map[string]string{
 		"hooks: {payer: {fees: [{process: a}, {decision: b}]}}":                           `two fees have the id "tariff"`,
 		"hooks: {payer: {fees: {process: a, id: x}}, payee: {fees: {process: b, id: x}}}": `two fees have the id "x"`,
+		"hooks: {payer: {fees: [{decision: excise, id: tax}, {process: flat-fee}]}}":      "there is no field 'tariff'",
+		"hooks: {payer: {fees: [{process: tax, id: tax}, {process: flat-fee}]}}":          "no fees hook runs before this one",
+		"hooks: {payer: {fees: [{process: flat-fee, id: a}, {process: tax, id: tax}]}}":   "payment.fees has only a",
 		"hooks: {payer: {fees: {process: a, id: payee}}}":                                 "gives that id to another leg",
 		"hooks: {payer: {fees: {process: a, id: Excise-Duty}}}":                           "lower-case letters",
 		"hooks: {payer: {fees: {process: a, accounts: {usd: tax}}}}":                      `the accounts of "tariff"`,
@@ -135,7 +139,7 @@ func runProducts(t testing.TB, source string, further ...sdk.Resource) *scenario
 	for _, f := range flows.All() {
 		models = append(models, sdk.Resource{Name: f.File, Content: f.BPMN()})
 	}
-	report, err := scenario.Run(t.Context(), server.WireScenario, models, []string{"gift", "gift-of-excise"}, folder.Files)
+	report, err := scenario.Run(t.Context(), server.WireScenario, models, []string{"gift", "gift-of-excise", "tax"}, folder.Files)
 	if err != nil {
 		t.Fatal(err)
 	}

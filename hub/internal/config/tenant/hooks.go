@@ -91,14 +91,12 @@ func feeID(entry FeesBinding, role string) string {
 	return entry.ID
 }
 
-// FeeIDs lists the ids that the tenant has given to its fees, apart from the defaults.
-func (t Tenant) FeeIDs() (ids []string) {
-	for _, role := range []string{contract.RolePayer, contract.RolePayee} {
-		for _, entry := range t.hooksOf(role).Fees {
-			if id := feeID(entry, role); id != "" {
-				ids = append(ids, id)
-			}
-		}
+// feeIDs lists the ids of a side's fees in their order. A side without a fees hook has the default id, which reads as 0.
+func (t Tenant) feeIDs(role string) []string {
+	entries := t.hooksOf(role).Fees
+	ids := slices.Repeat([]string{contract.DefaultFeeID(role)}, max(len(entries), 1))
+	for i, entry := range entries {
+		ids[i] = cmp.Or(entry.ID, ids[i])
 	}
 	return ids
 }
@@ -110,11 +108,16 @@ func (t Tenant) AllHooks() []contract.HookCall {
 
 // BoundHooks lists the hooks that the tenant has bound for a role, in the order in which they run.
 func (t Tenant) BoundHooks(role string) (bound []contract.HookCall) {
-	h, feeIDs := t.hooksOf(role), t.FeeIDs()
+	h, ofPayer := t.hooksOf(role), t.feeIDs(contract.RolePayer)
+	feeIDs, charged := slices.Concat(ofPayer, t.feeIDs(contract.RolePayee)), 0 // A hook may read only the fees that precede it.
+	if role == contract.RolePayee {
+		charged = len(ofPayer)
+	}
 	add := func(call contract.HookCall) {
 		if call.Binding != (contract.Binding{}) {
 			// Stored payments keep the checks that they were accepted with, so each call states its own.
-			call.Tenant, call.Role, call.Strict, call.StrictProcess, call.FeeIDs = t.ID, role, true, call.Process != "", feeIDs
+			call.Tenant, call.Role, call.Strict, call.StrictProcess = t.ID, role, true, call.Process != ""
+			call.FeeIDs, call.OnlyFeeIDs = feeIDs[:charged:charged], true
 			bound = append(bound, call)
 		}
 	}
@@ -124,7 +127,9 @@ func (t Tenant) BoundHooks(role string) (bound []contract.HookCall) {
 	for _, entry := range h.Fees {
 		binding := contract.Binding{Process: entry.Process, Decision: entry.Decision}
 		add(contract.HookCall{Hook: contract.HookFees, Binding: binding, FeeID: feeID(entry, role)})
+		charged++
 	}
+	charged = len(feeIDs)
 	for _, entry := range h.Committed {
 		add(contract.HookCall{Hook: contract.HookCommitted, Binding: contract.Binding(entry)})
 	}

@@ -95,6 +95,9 @@ const FieldFees = "fees"
 
 func feesFor(call contract.HookCall, run contract.HookRun) map[string]any {
 	fees := noFees(call.FeeIDs)
+	if !call.OnlyFeeIDs {
+		fees[contract.FeeTariff], fees[contract.FeePayeeTariff] = json.Number("0"), json.Number("0")
+	}
 	for _, fee := range run.AllFees() {
 		if fee.Tenant == call.Tenant {
 			fees[fee.ID] = json.Number(fee.Fee.Value)
@@ -103,10 +106,10 @@ func feesFor(call contract.HookCall, run contract.HookRun) map[string]any {
 	return fees
 }
 
-// noFees has a zero for the default ids, and for some others.
+// noFees has a zero for each id.
 func noFees(ids []string) map[string]any {
 	fees := map[string]any{}
-	for _, id := range append([]string{contract.FeeTariff, contract.FeePayeeTariff}, ids...) {
+	for _, id := range ids {
 		fees[id] = json.Number("0")
 	}
 	return fees

@@ -91,8 +91,8 @@ func Digest(calls []contract.HookCall) string {
 		return ""
 	}
 	calls = slices.Clone(calls)
-	for i := range calls { // A node of the previous release does not know this field, and must get the same digest.
-		calls[i].MaxFee = money.FeeBound{}
+	for i := range calls { // A node of the previous release does not know these fields, and must get the same digest.
+		calls[i].MaxFee, calls[i].OnlyFeeIDs = money.FeeBound{}, false
 	}
 	text, _ := json.Marshal(calls) // they have only strings and booleans
 	sum := sha256.Sum256(text)

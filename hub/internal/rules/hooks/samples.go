@@ -39,7 +39,7 @@ func Samples() map[string]decision.Input {
 	}
 }
 
-// SampleWith is [SamplePayment] for an account that has some attributes, at a tenant whose fees have some further ids.
+// SampleWith is [SamplePayment] for an account that has some attributes, and for a hook that may read some fees.
 func SampleWith(attributes, feeIDs []string) map[string]any {
 	sample, values := SamplePayment(), map[string]any{}
 	for _, name := range attributes {

@@ -53,10 +53,6 @@ cases:
       - refund: {returnFees: true}
     expect: {balances: {green-1: 998.80, fees: 1, tax: 0.20, shop: 0}}
 
-  - name: a fee that is not charged yet reads as 0
-    tenants: {greenbank: {hooks: {payer: {fees: [{decision: excise, id: excise}, {process: flat-fee}]}}}}
-    expect: {legs: {payer: {amount: 101}, payee: {}, tariff: {amount: 1}}}
-
   - name: a fee with accounts of its own never goes to the tenant's
     tenants: {greenbank: {hooks: {payer: {fees: {process: flat-fee, accounts: {EUR: tax}}}}}}
     expect: {state: ABORTED, code: HOOK_FAILED}
