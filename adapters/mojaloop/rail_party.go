@@ -33,8 +33,28 @@ type foundParty struct {
 	Name string `json:"name,omitempty"`
 }
 
-// findParty looks up the payee once for each payment. wait goes with Pending.
+// earlyMemos keep the lookup of a payment that is not due apart, so that the payee is looked up again on the due date.
+type earlyMemos struct{ rail.Memos }
+
+const earlyPrefix = "early "
+
+// Get implements rail.Memos.
+func (m earlyMemos) Get(name string, into any) (time.Time, bool) {
+	return m.Memos.Get(earlyPrefix+name, into)
+}
+
+// Put implements rail.Memos. It counts no requests, because days without a response would fill the journal. The executor backs off.
+func (m earlyMemos) Put(name string, value any) {
+	if name != memoPartyRequests {
+		m.Memos.Put(earlyPrefix+name, value)
+	}
+}
+
+// findParty looks up the payee once for each payment, and once more before a scheduled one is due. wait goes with Pending.
 func (r *Rail) findParty(ctx context.Context, op rail.Operation) (party foundParty, wait time.Duration, result rail.Result) {
+	if early := *op.Payment; early.Stage == rail.StageScreening && early.Now.Before(early.AcceptedAt) {
+		early.Memos, op.Payment = earlyMemos{early.Memos}, &early
+	}
 	if _, known := op.Payment.Memos.Get(memoParty, &party); known {
 		return party, 0, rail.Result{State: rail.Done}
 	}
@@ -123,6 +143,9 @@ func partyResponse(ctx context.Context, r *Rail, op rail.Operation, memo string)
 	if responded {
 		open.close()
 		return response, 0, rail.Result{State: rail.Done}
+	}
+	if _, isEarly := p.Memos.(earlyMemos); isEarly {
+		memo = earlyPrefix + memo
 	}
 	r.background.Go(func() { storeLateResponse(r, open, p.Journal, memo) })
 	if result.State == rail.Pending { // an outage must not use up the requests

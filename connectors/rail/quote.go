@@ -49,6 +49,7 @@ type Payment struct {
 	Attempt int
 	Stage   Stage
 	// Now is the engine's time, which the times of memos share. RestoredAt is zero unless a restore may have lost memos.
+	// AcceptedAt is the due date of a scheduled payment, whose payee is also looked up before it.
 	Now, AcceptedAt, RestoredAt time.Time
 	Memos                       Memos
 }

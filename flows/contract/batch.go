@@ -120,6 +120,8 @@ type BatchRow struct {
 	SupersededBy string `json:"-"`
 	// PayerAtAcceptance is set when a row starts whose payer was found earlier, and is not stored with the row.
 	PayerAtAcceptance *BatchPayer `json:"-"`
+	// PayeeAtAcceptance is the same for the holder of the payee. It is the zero value if none was found.
+	PayeeAtAcceptance BatchPayer `json:"-"`
 }
 
 // BatchPayer is the account that a row's payer had when the batch was accepted. It is the zero value if the payer had none.

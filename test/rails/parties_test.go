@@ -81,3 +81,44 @@ func TestAScheduledPayoutDoesNotPayTheNextHolderOfANumber(t *testing.T) {
 		green.payment("GET /payments/"+after.ID, "", isCommitted)
 	})
 }
+
+func TestAnOrderThatWaitsDoesNotPayTheNextHolderOfANumber(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		var holder atomic.Value
+		holder.Store("Ada Obi")
+		mux := http.NewServeMux()
+		mux.Handle("/", &adapter{onSend: done, onQuery: none, capabilities: `{"operations":["payout"],"partyLookup":true}`})
+		mux.HandleFunc("/parties", func(w http.ResponseWriter, _ *http.Request) {
+			fmt.Fprintf(w, `{"state":"done","name":%q}`, holder.Load())
+		})
+		named := fmt.Sprintf("}, {id: named, kind: http, url: %q", hubtest.NewServer(t, mux).URL)
+		h := start(t, setup{rail: named, tenant: fmt.Sprintf(agreementGrants, 9)})
+		deploy(h, flowOf(t, "rent", pause("PT20S"), payRent("1")))
+		// A number with a plus sign leads to the account without one, until an account has it exactly.
+		const moved, kept = `{"type":"MSISDN","id":"+27713803912","institution":"bluebank"}`, blueParty
+		const onRail = `{"type":"MSISDN","id":"` + wallet + `","institution":"named"}`
+		var rows []string
+		for i, payee := range []string{moved, onRail, kept} {
+			openRent(h, fmt.Sprint("rent-", i), payee, http.StatusCreated)
+			rows = append(rows, v1Order(greenParty, payee, fmt.Sprint(i+1), ""))
+		}
+		var batch struct{ ID string }
+		body := `{"payments":[` + strings.Join(rows, ",") + "]" + inSeconds("executeAt", 20) + "}"
+		h.Ask(http.MethodPost, "/v1/batches", body, asJSON, asGreenbank, "Idempotency-Key: wages").JSON(t, &batch)
+		time.Sleep(5 * time.Second)
+		holder.Store("Eve Stranger")
+		h.run(strings.Fields("account open eve --tenant bluebank --holder Eve --currency USD --alias MSISDN:+27713803912 --reason test")...)
+		openRent(h, "rent-1", onRail, http.StatusCreated) // A repeat keeps its agreement and its holder.
+		time.Sleep(30 * time.Second)
+
+		retry := h.Ask(http.MethodPost, "/v1/batches/"+batch.ID+"/retry", "{}", asJSON, asGreenbank, "Idempotency-Key: again")
+		if retry.Status/100 != 2 {
+			t.Fatalf("the retry gets %d %s", retry.Status, retry.Body)
+		}
+		time.Sleep(10 * time.Second)
+		if list := h.Ask(http.MethodGet, "/v1/payments", "", asGreenbank).Body; strings.Count(list, `"code":"PARTY_CHANGED"`) != 6 {
+			t.Errorf("want PARTY_CHANGED for two agreements, two rows and their retries: %s", list)
+		}
+		h.expectBooks("green-1 987.00")
+	})
+}

@@ -22,6 +22,8 @@ type Agreement struct {
 	System       string         `json:"system,omitempty"`
 	Counterparty contract.Party `json:"counterparty,omitzero"`
 	Profiles     Profiles       `json:"personalInfo,omitzero"`
+	// Payee is the holder of the counterparty's alias at the opening, if its place has reported one.
+	Payee payment.Holder `json:"payeeAtAcceptance,omitzero"`
 }
 
 // Profiles are what the caller has stated about the parties of an agreement.

@@ -6,7 +6,8 @@ package mask
 // isPaymentObject reports whether a member or a variable describes a payment or its parties.
 func isPaymentObject(name []byte) bool {
 	switch string(name) {
-	case "payer", "payee", "party", "from", "to", "legs", "instruction", "paymentInstruction", "payerLookup", "payeeLookup", "callerLabels":
+	case "payer", "payee", "party", "from", "to", "legs", "instruction", "paymentInstruction", "payerLookup", "payeeLookup", "callerLabels",
+		"payerAtAcceptance", "payeeAtAcceptance":
 		return true
 	}
 	return false

@@ -3,6 +3,7 @@ package v1
 import (
 	"cmp"
 	"context"
+	"errors"
 	"math/rand/v2"
 	"strings"
 	"sync"
@@ -18,6 +19,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/internal/rules/lookup"
 	"github.com/payhub/payhub/internal/auth"
+	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/partyid"
 	"github.com/payhub/payhub/internal/payment/public"
 	"github.com/payhub/payhub/internal/platform/retry"
@@ -69,6 +71,18 @@ func (h parties) limit(r *rest.Request) error {
 		return rest.Errorf(rest.TooManyRequests, "a caller may make %d lookups a second", lookupsPerSecond)
 	}
 	return nil
+}
+
+// holderOf returns the zero value for a party that has no place or no account, and at a rail that gives no names.
+func (h parties) holderOf(ctx context.Context, caller tenant.Tenant, party public.Party, currency string) (payment.Holder, error) {
+	found, err := h.lookUp(ctx, caller, party, currency)
+	if _, hasNone := errors.AsType[*rest.Problem](err); hasNone {
+		return payment.Holder{}, nil
+	}
+	if err == nil && found.Outcome != contract.Done && !found.IsRejected() {
+		err = &intake.UnavailableError{Cause: errors.New("the counterparty's institution did not respond")}
+	}
+	return payment.Holder{Account: found.Account, Name: found.Name}, err
 }
 
 // lookUp finds a party where a payment to it would go.

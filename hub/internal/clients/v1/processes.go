@@ -1,6 +1,7 @@
 package v1
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 
@@ -9,6 +10,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/internal/orders/starts"
 	"github.com/payhub/payhub/internal/auth"
+	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
 	"github.com/payhub/payhub/internal/payment/public"
 )
@@ -84,6 +86,9 @@ func (a *API) openAgreement(r *rest.Request, body processRequest, key string) (i
 	accepted, err := a.Agreements.Open(r.Context(), starts.Opening{
 		Tenant: r.Tenant, Accounts: r.Viewer.Accounts, CreatedBy: r.Viewer.Caller, Process: r.PathValue("process"), Key: key,
 		Holder: body.Holder, Counterparty: body.Counterparty, Variables: body.Variables,
+		FindPayee: func(ctx context.Context, currency string) (payment.Holder, error) {
+			return parties{API: a}.holderOf(ctx, r.Tenant, body.Counterparty, currency)
+		},
 	})
 	if errors.Is(err, starts.ErrAgreementEnded) || errors.Is(err, starts.ErrOtherHolder) {
 		err = rest.Errorf(rest.KeyReused, "%v", err)

@@ -11,8 +11,6 @@ import (
 	"github.com/payhub/payhub/internal/payment"
 )
 
-const mojaloopRail = "mojaloop"
-
 // runDue waits for the date of a scheduled payment, and then reports the settings that it takes.
 func runDue(ctx context.Context, d *delivery) (Verdict, error) {
 	p := d.payment
@@ -79,8 +77,7 @@ func bindPayer(ctx context.Context, d *delivery) (v Verdict, ends bool) {
 func awaitDue(ctx context.Context, d *delivery) Verdict {
 	p := d.payment
 	pause := payment.Age(d.Now, p.Terms.ExecuteAt)
-	// A Mojaloop payment looks its payee up only once, and its hooks must see the holder of the due date.
-	if payee := *p.Leg(payment.PayeeLeg); mayChangeHands(p, payee) && payee.Rail != mojaloopRail && p.Failure == nil {
+	if payee := *p.Leg(payment.PayeeLeg); mayChangeHands(p, payee) && p.Failure == nil {
 		_, err := d.safeguards.BindParty(ctx, p, payee.ID, func() (payers.Binding, error) { return lookUpHolder(ctx, d, payee) })
 		if err != nil {
 			pause = min(pause, payment.PollBackoff(p.History.AcceptedAt, d.Now))
@@ -99,11 +96,12 @@ func checkHolder(ctx context.Context, d *delivery, l payment.Leg, now lookedUp) 
 	if now.State != rail.Done || l.ID != payment.PayeeLeg || !isOrdered(l) {
 		return now
 	}
-	switch before, err := holderAtAcceptance(ctx, d, l); {
+	before, err := holderAtAcceptance(ctx, d, l)
+	byAccount := before.Account != "" && !l.OnRail() // The payee may have moved between the tenant and its scheme.
+	switch {
 	case err != nil:
 		return lookedUp{Result: rail.Result{Reason: "the payee's earlier lookup cannot be read"}}
-	case before == payment.Holder{}:
-	case before.Account != "" && before.Account != now.Account, l.OnRail() && !sameName(before.Name, now.Name):
+	case byAccount && before.Account != now.Account, !byAccount && !sameName(shorten(before.Name), shorten(now.Name)):
 		const reason = "the payee's identifier has another holder than when the payment was accepted"
 		now.Result = rail.Result{State: rail.Rejected, Code: contract.CodePartyChanged, Reason: reason}
 	}
@@ -123,7 +121,7 @@ func holderAtAcceptance(ctx context.Context, d *delivery, payee payment.Leg) (pa
 	case err != nil || bound == nil:
 		return payment.Holder{}, err
 	}
-	return payment.Holder{Account: bound.Account, Name: bound.Name}, nil
+	return payment.Holder(*bound), nil
 }
 
 // lookUpHolder is a [payers.Lookup] through the queue of a leg's place.

@@ -61,8 +61,8 @@ func TestOnlyAnUnattendedPaymentOutlastsAnOutage(t *testing.T) {
 }
 
 func TestAPayeeKeepsTheHolderOfItsOrder(t *testing.T) {
-	for holder, want := range map[string]contract.Code{"payee": "", "someone else": contract.CodePartyChanged} {
-		h := startGuarded(t, func(t *payment.Terms) { t.PayeeAtAcceptance.Account = holder })
+	for holder, want := range map[payment.Holder]contract.Code{{Account: "payee"}: "", {Account: "someone else"}: contract.CodePartyChanged} {
+		h := startGuarded(t, func(t *payment.Terms) { t.PayeeAtAcceptance = holder })
 		h.run(time.Hour)
 		if status := h.payment().Status(); status.Code != want || (len(h.moved) == 0) != (want != "") {
 			t.Errorf("ordered for %s:\n%s", holder, h.describe())

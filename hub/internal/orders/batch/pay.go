@@ -82,7 +82,8 @@ func (p payer) advance(ctx context.Context, s contract.BatchStep, instance int64
 	next := s.Progress
 	if seconds := secondsUntilDue(s.Batch, p.now()); seconds > 0 {
 		next.Pause = seconds
-		return next, nil
+		_, err := StartPayeeSearch(ctx, p.engine, s.Tenant, s.Batch.AsSubmitted())
+		return next, err
 	}
 	found := findings{sums: slices.Clone(next.Sums), unpaid: slices.Clone(next.Unpaid)}
 	err := each(ctx, paymentsAtOnce, len(next.Open), func(ctx context.Context, i int) error {
@@ -137,6 +138,10 @@ func (p payer) pay(ctx context.Context, s contract.BatchStep, instance int64, fo
 	if err != nil {
 		return 0, err
 	}
+	searched, err := searchedBatches(ctx, p.engine, s.Tenant, s.Batch)
+	if err != nil {
+		return 0, err
+	}
 	stored, _ := p.windows.LoadOrStore(s.Tenant, newWindow())
 	slots, _ := stored.(*window)
 	if err := slots.batches.Acquire(ctx, 1); err != nil {
@@ -155,6 +160,9 @@ func (p payer) pay(ctx context.Context, s contract.BatchStep, instance int64, fo
 		began := p.now()
 		defer func() { took.Add(int64(p.now().Sub(began))) }()
 		account, err := accounts.of(ctx, rows[i])
+		if err == nil {
+			rows[i].PayeeAtAcceptance, err = boundPayee(ctx, p.engine, s.Tenant, searched, rows[i])
+		}
 		if err != nil {
 			return err
 		}

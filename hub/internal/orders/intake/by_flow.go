@@ -14,6 +14,7 @@ type FlowOrder struct {
 	Start payment.Start
 	// PayerSystem and PayeeSystem are the further account systems that have the parties' accounts, if those are recorded.
 	PayerSystem, PayeeSystem string
+	PayeeAtAcceptance        payment.Holder
 	// Reserve is called once the order is routed and valid, so that a rejected one reserves nothing.
 	Reserve func(context.Context) error
 }
@@ -35,7 +36,7 @@ func (s *Service) SubmitForFlow(ctx context.Context, o FlowOrder) error {
 	if o.Start.Agreed.Payee != "" && r.Terms.PayeeRail != "" { // The tenant's own account is not reached over its scheme.
 		r.keepAt(o.Tenant.ID)
 	}
-	r.Once.BodyHash, r.Terms.PayeeSystem = Hash(o.Content), o.PayeeSystem
+	r.Once.BodyHash, r.Terms.PayeeSystem, r.Terms.PayeeAtAcceptance = Hash(o.Content), o.PayeeSystem, o.PayeeAtAcceptance
 	r.Terms.Start, r.Terms.PayerSystem, r.Terms.PinnedPayer.Account = &o.Start, o.PayerSystem, o.Payer.ID
 	r.Validate = func(ctx context.Context, t payment.Terms) error {
 		if err := s.checkFit(ctx, o.Order, t); err != nil {

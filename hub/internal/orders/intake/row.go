@@ -65,6 +65,7 @@ func (s *Service) routeRow(tenantID string, order contract.BatchOrder, row contr
 	hash, err := hex.DecodeString(order.File)
 	key := batch.PaymentKey(tenantID, order.ID, row.Row)
 	r := Request{Once: sdk.Once{OnceKey: key, BodyHash: hash}, Terms: o.terms(key.Key), Details: o.Details, Counterparty: row.PayeeTenant}
+	r.Terms.PayeeAtAcceptance = payment.Holder(row.PayeeAtAcceptance)
 	if pinned := row.PayerAtAcceptance; pinned != nil {
 		r.Terms.PinnedPayer = payment.PinnedPayer{Account: pinned.Account, Name: pinned.Name, Unknown: pinned.Account == ""}
 	}

@@ -18,6 +18,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/execution/places"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/internal/rules/lookup"
+	"github.com/payhub/payhub/hub/internal/rules/payers"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/amscall"
 	"github.com/payhub/payhub/internal/platform/retry"
@@ -42,9 +43,9 @@ type Places struct {
 	AtScheme func(ctx context.Context, tenant string, party contract.Party) (lookup.Result, error)
 }
 
-// response is that of a place to a lookup. The name is empty if the place gives none.
+// response is that of a place to a lookup. The holder has what the place reports of it.
 type response struct {
-	name string
+	holder payers.Binding
 	rail.Result
 }
 
@@ -81,7 +82,7 @@ func findOnRail(ctx context.Context, on *places.Configured, row contract.BatchRo
 	if result.Halted {
 		return withheld
 	}
-	return response{name, result}
+	return response{payers.Binding{Name: name}, result}
 }
 
 // namesDFSP reports whether the row of a Mojaloop tenant has its institution from the file, and not from a route or a default.
@@ -110,18 +111,19 @@ func (s PayeeSearch) findAtSystem(ctx context.Context, caller string, row contra
 	if !found {
 		return response{Result: rail.Result{Busy: sdk.IsBusy(outcome.Err()) && !errors.Is(outcome.Err(), limit.ErrOpen)}}
 	}
+	holder := payers.Binding{Account: string(party.Account), Name: party.Name}
 	if unusable := amscall.Unusable(party, money.Currency(row.Amount.Currency)); unusable != nil {
-		return response{party.Name, rail.Result{State: rail.Rejected, Code: contract.Code(unusable.Code)}}
+		return response{holder, rail.Result{State: rail.Rejected, Code: contract.Code(unusable.Code)}}
 	}
-	return response{party.Name, rail.Result{State: rail.Done}}
+	return response{holder, rail.Result{State: rail.Done}}
 }
 
 func responseOfFlow(found lookup.Result, err error) response {
-	switch {
+	switch holder := (payers.Binding{Account: found.Account, Name: found.Name}); {
 	case err == nil && found.Outcome == contract.Done:
-		return response{found.Name, rail.Result{State: rail.Done}}
+		return response{holder, rail.Result{State: rail.Done}}
 	case err == nil && found.IsRejected():
-		return response{found.Name, rail.Result{State: rail.Rejected, Code: found.Code}}
+		return response{holder, rail.Result{State: rail.Rejected, Code: found.Code}}
 	}
 	return response{}
 }
@@ -130,7 +132,7 @@ func responseOfFlow(found lookup.Result, err error) response {
 func (s PayeeSearch) lookUp(ctx context.Context, at payeePlace, row int) (_ finding, called bool) {
 	for range maxThrottles {
 		got := s.call(ctx, at)
-		found := finding{Row: row, Holder: fmt.Sprintf("%.100s", intake.OneLine(got.name))}
+		found := finding{Row: row, Holder: fmt.Sprintf("%.100s", intake.OneLine(got.holder.Name)), binding: got.holder}
 		switch {
 		case got.State == rail.Done:
 			return found, true

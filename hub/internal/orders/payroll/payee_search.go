@@ -16,6 +16,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/orders/batch"
 	"github.com/payhub/payhub/hub/internal/records/register"
+	"github.com/payhub/payhub/hub/internal/rules/payers"
 	"github.com/payhub/payhub/internal/payment"
 )
 
@@ -41,6 +42,8 @@ type finding struct {
 	Holder string `json:"holder,omitempty"`
 	Code   string `json:"code,omitempty"`
 	Failed bool   `json:"failed,omitempty"`
+	// binding is stored apart, because it must survive a restore.
+	binding payers.Binding
 }
 
 type findingsEntry struct {
@@ -90,14 +93,15 @@ func (all findings) read(ctx context.Context, engine batch.Engine, key sdk.OnceK
 	return err
 }
 
-// PayeeSearch looks up each payee of a held batch, and stores the findings in the log for every preview on every node.
+// PayeeSearch looks up each payee of a batch that waits. It stores the findings in the log for every preview on every node, and binds
+// the holders for the rows' payments.
 type PayeeSearch struct {
 	Engine *sdk.Client
 	Places Places
 	Now    func() time.Time
 }
 
-// Run is a [batch.PayeeSearch]. Each call is a round over the rows that have no finding yet. It ends when the batch is decided.
+// Run is a [batch.PayeeSearch]. Each call is a round over the rows that have no finding yet. It ends when the batch no longer waits.
 func (s PayeeSearch) Run(ctx context.Context, tenantID string, order contract.BatchOrder) error {
 	owner, known := s.Places.Tenants.Get(tenantID)
 	if !known {
@@ -106,7 +110,8 @@ func (s PayeeSearch) Run(ctx context.Context, tenantID string, order contract.Ba
 	r := round{PayeeSearch: s, owner: owner, order: order, streaks: map[payment.Place]int{}}
 	for part := 0; part*contract.BatchPart < order.Payments; part++ {
 		summary, err := batch.Find(ctx, s.Engine, nil, tenantID, order.ID)
-		if err == nil && summary.Status != batch.Held {
+		awaitsDate := summary.Status != batch.Cancelled && s.Now().UnixMilli() < order.ExecuteAt
+		if err == nil && summary.Status != batch.Held && !awaitsDate {
 			return nil
 		}
 		if err == nil {
@@ -152,21 +157,28 @@ func (r *round) searchPart(ctx context.Context, part int) error {
 	calls.SetLimit(lookupsAtOnce)
 	for i, row := range rows {
 		if known[row.Row].isOpen() {
-			calls.Go(func() error { found[i] = r.searchRow(ctx, row); return nil })
+			calls.Go(func() error {
+				f := r.searchRow(ctx, row)
+				err := batch.BindPayee(ctx, r.Engine, r.owner.ID, r.order, row, f.binding)
+				if err == nil { // Otherwise the row stays open.
+					found[i] = f
+				}
+				return err
+			})
 		}
 	}
-	_ = calls.Wait() // No call returns an error.
+	unbound := calls.Wait()
 	found = slices.DeleteFunc(found, func(f finding) bool { return f.Row == 0 })
 	known.add(found)
 	r.hasOpenRows = r.hasOpenRows || slices.ContainsFunc(rows, func(row contract.BatchRow) bool { return known[row.Row].isOpen() })
 	if len(found) == 0 {
-		return ctx.Err()
+		return errors.Join(ctx.Err(), unbound)
 	}
 	// This outlasts the job's timeout, because a slow place may need more than one job for a part.
 	storing, cancel := context.WithTimeout(context.WithoutCancel(ctx), 5*time.Second)
 	defer cancel()
 	err = register.Register{Engine: r.Engine, Key: key}.Append(storing, sdk.Append{Name: entryFindings, Variables: findingsEntry{found}})
-	return errors.Join(ctx.Err(), err)
+	return errors.Join(ctx.Err(), unbound, err)
 }
 
 // searchRow returns the zero value if it has not called the row's place.

@@ -78,6 +78,8 @@ func (all Grants) planAgreed(subject entry.Subject, r Request) (Plan, error) {
 	if isOwn {
 		plan.Payee, plan.To, agreed.Payee, plan.PayeeSystem = payee.Party, payment.Profile{}, payee.Account, payee.System
 		plan.Payee.FSP = subject.Tenant
+	} else {
+		plan.PayeeAtAcceptance = agreement.Payee
 	}
 	if g.PaysFromHolder() {
 		plan.From = agreement.Profiles.Holder

@@ -22,6 +22,8 @@ import (
 	"github.com/payhub/payhub/hub/internal/records/register"
 	"github.com/payhub/payhub/hub/internal/rules/grant"
 	"github.com/payhub/payhub/hub/internal/rules/lookup"
+	"github.com/payhub/payhub/hub/internal/rules/payers"
+	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/entry"
 	"github.com/payhub/payhub/internal/payment/journal"
 	"github.com/payhub/payhub/internal/payment/public"
@@ -45,6 +47,8 @@ type Opening struct {
 	// Counterparty may be the zero value.
 	Holder, Counterparty public.Party
 	Variables            map[string]json.RawMessage
+	// FindPayee returns the counterparty's holder where a payment in a currency would go. A scenario has none.
+	FindPayee func(ctx context.Context, currency string) (payment.Holder, error)
 }
 
 // ErrAgreementEnded means that the key of an opening belongs to an agreement that the engine no longer has.
@@ -79,6 +83,13 @@ func (a Agreements) Open(ctx context.Context, o Opening) (intake.Accepted, error
 	subject := entry.Subject{Tenant: o.Tenant.ID, Process: o.Process, Agreement: agreement}
 	if err := a.admit(ctx, o.Tenant, subject); err != nil {
 		return intake.Accepted{}, err
+	}
+	grants := a.Grants.OfAgreement(o.Tenant.ID, o.Process)
+	i := slices.IndexFunc(grants, func(g grant.Grant) bool { return g.To.Party == contract.VarCounterparty })
+	if i >= 0 && o.FindPayee != nil && agreement.Counterparty.ID != "" && payers.IsAlias(agreement.Counterparty) {
+		if agreement.Payee, err = o.FindPayee(ctx, string(grants[i].Most.Currency)); err != nil {
+			return intake.Accepted{}, err
+		}
 	}
 	variables := map[string]any{
 		contract.VarAgreement: agreement.ID, contract.VarCounterparty: nil,

@@ -165,6 +165,8 @@ type Plan struct {
 	Payee       contract.Party
 	PayeeSystem string
 	From, To    payment.Profile
+	// PayeeAtAcceptance is set if an agreement has found the holder of its payee.
+	PayeeAtAcceptance payment.Holder
 }
 
 // ID returns the id of a started payment. origin names the flow's run. No entrance derives an id in this namespace.

@@ -146,7 +146,7 @@ func (s *Service) submit(ctx context.Context, job Job, a authority, r Request, i
 		},
 	}
 	return s.Orders.SubmitForFlow(ctx, intake.FlowOrder{
-		Order: order, Start: plan.Start, PayerSystem: plan.Payer.System, PayeeSystem: plan.PayeeSystem,
+		Order: order, Start: plan.Start, PayerSystem: plan.Payer.System, PayeeSystem: plan.PayeeSystem, PayeeAtAcceptance: plan.PayeeAtAcceptance,
 		Reserve: func(ctx context.Context) error { return a.reserve(ctx, plan) },
 	})
 }
