@@ -285,9 +285,54 @@ func TestDuplicateBatches(t *testing.T) {
 	if err := batch.Decide(t.Context(), h.client, "oldbank", original, batch.Decision{}); !errors.Is(err, sdk.ErrNotFound) {
 		t.Errorf("a batch that was not held: %v", err)
 	}
-	now = now.Add(48 * time.Hour)
-	if _, got := send("greenbank", "c", exportedAgain); got.json["possibleDuplicateOf"] != nil {
-		t.Errorf("two days later: %s", got.text)
+}
+
+func TestWhichLaterWagesAreHeld(t *testing.T) {
+	const day = 24 * time.Hour
+	wages := func(ids ...string) string {
+		file := header
+		for i, id := range ids {
+			file += strings.NewReplacer("1,m", id+",m", "1.50", fmt.Sprint(i+1)).Replace(wage)
+		}
+		return file
+	}
+	withoutIDs := wages(batch.DefaultRequestID(1))
+	for name, c := range map[string]struct {
+		first, second string
+		after         time.Duration
+		duplicates    int
+	}{
+		"new ids on the next day":        {wages("a", "b"), wages("c", "d"), day, 0},
+		"new ids on the next morning":    {wages("a", "b"), wages("c", "d"), 16 * time.Hour, 2},
+		"one old id on the next day":     {wages("a", "b"), wages("c", "a"), day, 2},
+		"no ids on the next day":         {wages("a", "b"), withoutIDs, day, 1},
+		"ids after a file without them":  {withoutIDs, wages("c", "d"), day, 1},
+		"the same file after two days":   {wages("a", "b"), wages("a", "b"), 2 * day, 2},
+		"the same file after two months": {withoutIDs, withoutIDs, 60 * day, 1},
+		"another file after two days":    {wages("a", "b"), withoutIDs, 2 * day, 0},
+	} {
+		t.Run(name, func(t *testing.T) {
+			now := time.Date(2026, 5, 31, 17, 0, 0, 0, time.UTC)
+			h := newHubAt(t, func() time.Time { return now })
+			if got := h.batch(c.first, "X-CorrelationID: first"); got.status != 202 {
+				t.Fatal(got.text)
+			}
+			now = now.Add(c.after)
+			got := h.batch(c.second, "X-CorrelationID: second")
+			if rows, _ := got.json["duplicateRows"].(float64); got.status != 202 || int(rows) != c.duplicates {
+				t.Fatalf("want %d duplicates: %s", c.duplicates, got.text)
+			}
+			if c.duplicates == 0 {
+				return
+			}
+			id := batch.ID("greenbank", "second")
+			if err := batch.Decide(t.Context(), h.client, "greenbank", id, batch.Decision{Approved: true, NewRowsOnly: true}); err != nil {
+				t.Fatal(err)
+			}
+			if shown := h.call("GET", "/batch/Summary/"+id, ""); shown.json["skipped"] != float64(c.duplicates) {
+				t.Errorf("after an approval of the new rows: %s", shown.text)
+			}
+		})
 	}
 }
 

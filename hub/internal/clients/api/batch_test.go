@@ -246,7 +246,8 @@ func TestALargeFile(t *testing.T) {
 		file.WriteString(line(fmt.Sprint("r-", i)))
 	}
 	h := newHub(t)
-	if got := h.batch(file.String()); got.status != 202 || h.count() != 4+n/contract.BatchPart { // with the batch, its key, payers and claims
+	const perFile = 5 // the batch, its key, its payers, and the claims of its day and of its file
+	if got := h.batch(file.String()); got.status != 202 || h.count() != perFile+n/contract.BatchPart {
 		t.Fatalf("%d %s, %d instances", got.status, got.text, h.count())
 	}
 	rows, order := h.kept()
@@ -297,7 +298,8 @@ func FuzzBatchFile(f *testing.F) {
 			}
 			return
 		}
-		if lines := strings.Count(file, "\n") + 1; h.count()-before > 5+lines/contract.BatchPart {
+		const perFile = 6 // It includes the registers of the day's claims and of the file's.
+		if lines := strings.Count(file, "\n") + 1; h.count()-before > perFile+lines/contract.BatchPart {
 			t.Fatalf("%d lines became %d instances", lines, h.count()-before)
 		}
 		if again := h.batch(file, key); again.status != 202 || again.text != got.text {

@@ -32,11 +32,10 @@ const (
 	apiNews    = "batch.news"
 	apiPayment = "transfer" // that of the payment API: a row is found there like any other payment
 
-	apiFingerprint = "batch.fingerprint"
-	apiClaims      = "batch.claims"
-	apiHeld        = "batch.held"
-	apiDecision    = "batch.decision"
-	apiApprovals   = "batch.approvals"
+	apiClaims    = "batch.claims"
+	apiHeld      = "batch.held"
+	apiDecision  = "batch.decision"
+	apiApprovals = "batch.approvals"
 )
 
 // Engine is what batches need of the engine; [sdk.Client] is one.
@@ -70,9 +69,7 @@ type Rows struct {
 	parts []json.RawMessage
 	last  []contract.BatchRow
 	count int
-
-	fingerprint fingerprint
-	index       rowIndex
+	index rowIndex
 }
 
 // Add adds the next row, and gives it its number.
@@ -84,7 +81,6 @@ func (r *Rows) Add(row contract.BatchRow) {
 func (r *Rows) addNumbered(row contract.BatchRow) {
 	r.count++
 	r.index.add(row)
-	r.fingerprint.add(row)
 	if r.last = append(r.last, row); len(r.last) == contract.BatchPart {
 		r.pack()
 	}
@@ -221,9 +217,9 @@ func submit(ctx context.Context, engine Engine, s Submission) (r Receipt, err er
 	return r, err
 }
 
-// findDuplicates compares a new batch with those of the same and the previous UTC day.
+// findDuplicates compares a new batch with those of the same and the previous UTC day, and with the earlier uploads of its file.
 func findDuplicates(ctx context.Context, engine Engine, s Submission) (duplicates, error) {
-	same, err := findSameFile(ctx, engine, s.Tenant, s.Order, s.Rows)
+	same, err := uploadsOf(ctx, engine, s.Tenant, s.Order)
 	if err != nil {
 		return duplicates{}, err
 	}
@@ -232,7 +228,8 @@ func findDuplicates(ctx context.Context, engine Engine, s Submission) (duplicate
 	if err != nil {
 		return duplicates{}, err
 	}
-	return duplicateSearch{engine: engine, tenant: s.Tenant, rows: s.Rows.index}.run(ctx, others.with(same).with(s.Unclaimed...))
+	search := duplicateSearch{engine: engine, tenant: s.Tenant, rows: s.Rows.index, due: dueOf(s.Order)}
+	return search.run(ctx, others.with(same...).with(s.Unclaimed...))
 }
 
 // begin starts the flow that pays the rows.
@@ -253,15 +250,7 @@ func begin(ctx context.Context, engine Engine, s start, hash []byte) (created bo
 func keep(ctx context.Context, engine Engine, tenant string, order contract.BatchOrder, rows *Rows) error {
 	return each(ctx, writers, len(rows.parts), func(ctx context.Context, i int) error {
 		hash := sha256.Sum256(rows.parts[i])
-		var variables any = rows.parts[i]
-		if i == 0 {
-			first := firstPart{BatchID: order.ID}
-			if err := json.Unmarshal(rows.parts[0], &first); err != nil {
-				return err
-			}
-			variables = first
-		}
-		_, err := store(ctx, engine, partKey(tenant, order, i), hash[:], variables)
+		_, err := store(ctx, engine, partKey(tenant, order, i), hash[:], rows.parts[i])
 		return err
 	})
 }

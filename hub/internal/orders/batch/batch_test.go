@@ -106,12 +106,10 @@ func (w *world) AwaitJournal(ctx context.Context, key sdk.OnceKey, _ int, _ time
 	return w.Lookup(ctx, key)
 }
 
-// AppendJournal and Bind forget their arguments. They serve the search for duplicates, and a world has only one batch.
+// AppendJournal forgets its arguments. It serves the search for duplicates, and a world has only one batch.
 func (*world) AppendJournal(context.Context, sdk.Append) (variables []byte, appended bool, err error) {
 	return nil, true, nil
 }
-
-func (*world) Bind(context.Context, sdk.OnceKey, int64) error { return nil }
 
 // StartRow starts a payment whose variables are its row.
 func (w *world) StartRow(ctx context.Context, tenant string, order contract.BatchOrder, row contract.BatchRow) error {

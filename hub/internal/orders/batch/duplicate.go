@@ -8,6 +8,7 @@ import (
 	"errors"
 	"slices"
 	"strconv"
+	"sync/atomic"
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
@@ -58,18 +59,21 @@ type rowIndex struct {
 	// uncorrected leads from what the earlier attempts at a retry's row have paid to that row.
 	uncorrected map[identity]identity
 	copies      copies
+	// requestIDs has the ids that the caller has given, and "" if a row has none.
+	requestIDs map[string]bool
 }
 
 func (x *rowIndex) add(row contract.BatchRow) {
 	if x.count == nil {
 		x.count, x.byRequest, x.byNumber = tally{}, map[identity]identity{}, map[int]identity{}
-		x.byBeneficiary = map[identity]identity{}
+		x.byBeneficiary, x.requestIDs = map[identity]identity{}, map[string]bool{}
 	}
 	id := identify(row)
 	x.count[id]++
 	x.byNumber[row.Row] = id
 	x.copies.add(row, id, x.count[id])
-	if row.RequestID != DefaultRequestID(row.Row) {
+	x.requestIDs[givenID(row)] = true
+	if givenID(row) != "" {
 		x.byRequest[identifyRequest(row)] = id
 	}
 	if beneficiary, isResolved := identifyBeneficiary(row); isResolved {
@@ -93,6 +97,20 @@ func (x *rowIndex) find(other contract.BatchRow) identity {
 
 // DefaultRequestID is the id of a row to which its caller has given none. Every such file has the same ids, so they match no rows.
 func DefaultRequestID(row int) string { return "#" + strconv.Itoa(row) }
+
+// givenID returns the id that the caller has given to a row, or "".
+func givenID(row contract.BatchRow) string {
+	if row.RequestID == DefaultRequestID(row.Row) {
+		return ""
+	}
+	return row.RequestID
+}
+
+// payRunGap is the least time between two pay runs. It is longer than a night, because a file that is exported again may get new ids.
+const payRunGap = 18 * time.Hour
+
+// dueOf returns the time at which a batch is to be paid, in Unix milliseconds. It is 0 if only the batch's claim is known.
+func dueOf(order contract.BatchOrder) int64 { return max(order.TakenAt, order.ExecuteAt) }
 
 // sharedRow is a row of another batch, with the identity of the file's row that it matches.
 type sharedRow struct {
@@ -124,6 +142,15 @@ type duplicateSearch struct {
 	approving bool
 	// anyAmount is true if rows match by their parties alone.
 	anyAmount bool
+	// due is the result of dueOf for the file, or 0 if other pay runs count too.
+	due int64
+}
+
+// mayBeOtherRun reports whether the file and an order are separate pay runs, provided that all of the order's rows have other ids.
+// A retry has the ids of its file, so they do not show whether a later file has paid its rows.
+func (s duplicateSearch) mayBeOtherRun(order contract.BatchOrder) bool {
+	gap := (time.Duration(s.due-dueOf(order)) * time.Millisecond).Abs()
+	return s.retry == nil && !s.rows.requestIDs[""] && s.due != 0 && dueOf(order) != 0 && gap >= payRunGap
 }
 
 // compareAll returns the result of compare for each batch.
@@ -279,7 +306,8 @@ func (s duplicateSearch) compareUnstarted(ctx context.Context, other *recentBatc
 	return s.sharedRows(ctx, held.Start.Batch)
 }
 
-// sharedRows returns the rows of an order that the file has too. An idempotency retention of under two days shortens the window.
+// sharedRows returns the rows of an order that the file has too, and none of another pay run. An idempotency retention of under two days
+// shortens the window.
 func (s duplicateSearch) sharedRows(ctx context.Context, order contract.BatchOrder) ([]sharedRow, error) {
 	if s.retry != nil && s.retry.Of[0] == fileOf(order) { // the attempts at one file are told apart by their row numbers
 		return nil, nil
@@ -303,13 +331,19 @@ func (s duplicateSearch) sharedRows(ctx context.Context, order contract.BatchOrd
 			return id
 		}
 		earlier := cmp.Or(formerly[row.Row], s.rows.uncorrected[identify(row)])
-		if earlier != (identity{}) || row.RequestID == DefaultRequestID(row.Row) {
+		if earlier != (identity{}) || givenID(row) == "" {
 			return earlier
 		}
 		return s.rows.byRequest[identifyRequest(row)]
 	}
-	rows, err := selectRows(ctx, s.engine, s.tenant, order, func(row contract.BatchRow) bool { return s.rows.count[match(row)] > 0 })
-	if errors.Is(err, sdk.ErrNotFound) {
+	var mayShareID atomic.Bool
+	rows, err := selectRows(ctx, s.engine, s.tenant, order, func(row contract.BatchRow) bool {
+		if id := givenID(row); id == "" || s.rows.requestIDs[id] {
+			mayShareID.Store(true)
+		}
+		return s.rows.count[match(row)] > 0
+	})
+	if errors.Is(err, sdk.ErrNotFound) || err == nil && !mayShareID.Load() && s.mayBeOtherRun(order) {
 		return nil, nil
 	}
 	shared := make([]sharedRow, len(rows))

@@ -53,11 +53,15 @@ func markDuplicates(ctx context.Context, engine Engine, held heldBatch, others r
 	if err != nil {
 		return nil, err
 	}
-	search := duplicateSearch{engine: engine, tenant: s.Tenant, approving: true, retry: s.Batch.Retry}
+	same, err := uploadsOf(ctx, engine, s.Tenant, s.Batch)
+	if err != nil {
+		return nil, err
+	}
+	search := duplicateSearch{engine: engine, tenant: s.Tenant, approving: true, retry: s.Batch.Retry, due: dueOf(s.Batch)}
 	for _, row := range all {
 		search.rows.add(row)
 	}
-	found, err := search.run(ctx, others.with(s.DuplicateOf).with(held.Unclaimed...))
+	found, err := search.run(ctx, others.with(s.DuplicateOf).with(same...).with(held.Unclaimed...))
 	if err != nil {
 		return nil, err
 	}

@@ -47,7 +47,7 @@ type recentBatch struct {
 // recentBatches are in the order of their first claims.
 type recentBatches []*recentBatch
 
-// with adds batches that may have no claim, because an earlier release has stored them. An id may be empty.
+// with adds batches that may have no claim on these days: older ones, and those of an earlier release. An id may be empty.
 func (r recentBatches) with(ids ...string) recentBatches {
 	for _, id := range ids {
 		if id != "" && !slices.ContainsFunc(r, func(b *recentBatch) bool { return b.Batch == id }) {
@@ -71,8 +71,11 @@ func daysOf(order contract.BatchOrder, today int64) []int64 {
 	return days
 }
 
-// announceOrder appends a claim on the day of the upload, and on the day for which the batch is scheduled.
+// announceOrder appends a claim on the file, on the day of the upload, and on the day for which the batch is scheduled.
 func announceOrder(ctx context.Context, engine Engine, tenant string, own claim, order contract.BatchOrder) (recentBatches, error) {
+	if err := claimsOfFile(engine, tenant, order).Append(ctx, sdk.Append{Name: entryClaim, Variables: own}); err != nil {
+		return nil, err
+	}
 	taken := dayOf(order.TakenAt)
 	if due := dayOf(order.ExecuteAt); due > taken {
 		if _, err := announce(ctx, engine, tenant, own, due); err != nil {
@@ -86,6 +89,22 @@ func dayOf(millis int64) int64 { return millis / (24 * time.Hour).Milliseconds()
 
 func claimsOf(engine register.Engine, tenant string, day int64) register.Register {
 	return register.Register{Engine: engine, Key: sdk.OnceKey{Tenant: tenant, API: apiClaims, Key: strconv.FormatInt(day, 10)}}
+}
+
+// claimsOfFile has the uploads of one file. It expires with the idempotency retention, which counts from the first of them.
+func claimsOfFile(engine register.Engine, tenant string, order contract.BatchOrder) register.Register {
+	return register.Register{Engine: engine, Key: sdk.OnceKey{Tenant: tenant, API: apiClaims, Key: order.AsSubmitted().File}}
+}
+
+// uploadsOf returns the ids of the other batches with the file of an order, on any day.
+func uploadsOf(ctx context.Context, engine register.Engine, tenant string, order contract.BatchOrder) (ids []string, err error) {
+	claims, err := claimsIn(ctx, claimsOfFile(engine, tenant, order), 0)
+	for _, c := range claims {
+		if c.Batch != order.ID {
+			ids = append(ids, c.Batch)
+		}
+	}
+	return ids, err
 }
 
 // announce appends a claim on the first of some days. It returns the other batches of those days and of the adjacent ones.
@@ -109,22 +128,28 @@ func readClaims(ctx context.Context, engine register.Engine, tenant string, arou
 	}
 	slices.Sort(days)
 	for _, day := range slices.Compact(days) {
-		entries, err := claimsOf(engine, tenant, day).Read(ctx)
+		ofDay, err := claimsIn(ctx, claimsOf(engine, tenant, day), day)
 		if err != nil {
 			return nil, err
 		}
-		for _, e := range entries {
-			if e.Name != entryClaim {
-				continue
-			}
-			c := claim{day: day, sequence: e.Sequence, at: e.At}
-			if err := json.Unmarshal(e.Variables, &c); err != nil {
-				return nil, err
-			}
-			claims = append(claims, c)
-		}
+		claims = append(claims, ofDay...)
 	}
 	return claims, nil
+}
+
+func claimsIn(ctx context.Context, r register.Register, day int64) (claims []claim, err error) {
+	entries, err := r.Read(ctx)
+	for _, e := range entries {
+		if e.Name != entryClaim {
+			continue
+		}
+		c := claim{day: day, sequence: e.Sequence, at: e.At}
+		if err := json.Unmarshal(e.Variables, &c); err != nil {
+			return nil, err
+		}
+		claims = append(claims, c)
+	}
+	return claims, err
 }
 
 // compareClaims groups the claims of other batches. Two registers have no common order, so a claim of another day counts as earlier.

@@ -92,7 +92,7 @@ func submit(t *testing.T, engine batch.Engine, order contract.BatchOrder, rows *
 	}
 }
 
-// rowsOnly is an engine that stores only a batch and its rows. It drops the claim, the fingerprint and the search for the payers.
+// rowsOnly is an engine that stores only a batch and its rows. It drops the claims and the search for the payers.
 type rowsOnly struct{ *sdk.Client }
 
 func (e rowsOnly) CreateOnce(ctx context.Context, once sdk.Once) (sdk.Instance, bool, error) {
@@ -105,8 +105,6 @@ func (e rowsOnly) CreateOnce(ctx context.Context, once sdk.Once) (sdk.Instance, 
 func (rowsOnly) AppendJournal(context.Context, sdk.Append) (variables []byte, appended bool, err error) {
 	return nil, true, nil
 }
-
-func (rowsOnly) Bind(context.Context, sdk.OnceKey, int64) error { return nil }
 
 // storeAsFormat3 stores payroll(1, 2) for bluebank's customer as data format 3 did: without a claim and a checksum.
 func storeAsFormat3(t *testing.T, p *dev.Process, key string) (id string) {
