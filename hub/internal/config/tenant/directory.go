@@ -87,7 +87,8 @@ func IDs(tenants []Tenant) (ids []string) {
 }
 
 // Payee finds whose customer a party is: that of the institution which the caller has named, or else of the caller's default payee.
-// A default that is another tenant applies only to global identifiers, because any other one may be a stranger's there.
+// The only tenant of a hub is its own default. That, and a default that is another tenant, apply only to global identifiers, because any
+// other one may be a stranger's there.
 func (d *Directory) Payee(caller Tenant, party contract.Party, fsp string) (Tenant, error) {
 	if fsp == "" && (caller.DefaultPayee == caller.ID || partyid.IsGlobal(party)) {
 		fsp = caller.DefaultPayee
@@ -97,6 +98,8 @@ func (d *Directory) Payee(caller Tenant, party contract.Party, fsp string) (Tena
 		return Tenant{ID: fsp, Scheme: SchemeMojaloop}, nil // The scheme knows its participants, and finds the party's if none is named.
 	case fsp == "" && !partyid.IsGlobal(party):
 		return Tenant{}, ErrLocalIdentifier
+	case fsp == "" && len(d.index) == 1:
+		return caller, nil
 	case fsp == "":
 		return Tenant{}, fmt.Errorf("tenant %q has no default payee institution: name one, or set the tenant's defaultPayee", caller.ID)
 	}

@@ -99,7 +99,11 @@ func (s *Service) directPayee(o Order, start direct.Start) string {
 	if o.Kind == payment.KindCollection || start.Paybill {
 		return o.Tenant.ID
 	}
-	payee, _ := s.Tenants.Payee(o.Tenant, o.Payee, cmp.Or(start.PayeeTenant, o.Payee.FSP))
+	named := cmp.Or(start.PayeeTenant, o.Payee.FSP)
+	if named == "" && o.Tenant.DefaultPayee == "" { // The connectors may pay outside the hub, even for its only tenant.
+		return ""
+	}
+	payee, _ := s.Tenants.Payee(o.Tenant, o.Payee, named)
 	return payee.ID
 }
 
