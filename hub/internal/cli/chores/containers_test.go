@@ -30,6 +30,9 @@ func installed(t *testing.T, target string, mocks map[string]string) (shell, ins
 		Namespace: "payments", Backups: "s3://backups?region=eu-west-1", Now: time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC), Owner: "1:1",
 		Users: install.Users{Operators: []string{"operator"}, Approvers: []string{"approver"}, Administrators: []string{"admin"}},
 	}
+	if target == install.Systemd {
+		o.Hosts = []string{"a.invalid", "b.invalid", "c.invalid"}
+	}
 	made, err := install.Plan(o)
 	must(t, err)
 	must(t, install.Write(o.Dir, made.Files))
@@ -38,7 +41,7 @@ func installed(t *testing.T, target string, mocks map[string]string) (shell, ins
 	site, err := folder.Site()
 	must(t, err)
 	bin, out := t.TempDir(), &strings.Builder{}
-	for _, name := range []string{"docker", "helm", "kubectl"} {
+	for _, name := range []string{"chgrp", "docker", "helm", "kubectl", "runuser", "ssh"} {
 		must(t, os.WriteFile(filepath.Join(bin, name), []byte("#!/bin/sh\n"+mocks[name]+"\necho "+name+` "$@" >&2`), 0o700))
 	}
 	t.Setenv("PATH", bin+":"+os.Getenv("PATH"))

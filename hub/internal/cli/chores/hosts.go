@@ -86,7 +86,7 @@ func (h hosts) prepare(ctx context.Context, id int32) error {
 		err = h.checkOnMachine(ctx, id)
 	}
 	if err != nil {
-		return fmt.Errorf("its settings did not pass payhub config show: %w", err)
+		return fmt.Errorf("the check of its settings has failed: %w", err)
 	}
 	return nil
 }

@@ -36,6 +36,15 @@ func (h hosts) send(name, to string) (string, error) {
 	return fmt.Sprintf("base64 -d >%s <<'END_OF_FILE'\n%s\nEND_OF_FILE", to, base64.StdEncoding.EncodeToString(content)), err
 }
 
+// refuseEdits is the part of a script that stops if the new settings would overwrite an edit. payhub.yaml.sent is the machine's copy of
+// what it last got from the installation. Without that copy, any difference may be an edit.
+const refuseEdits = `cd /etc/payhub
+if ! cmp -s payhub.yaml payhub.yaml.sent && ! diff -U0 payhub.yaml payhub.yaml.new >&2; then
+	echo "payhub.yaml may have been edited on this machine, and would lose the lines with a minus. Copy those that you need into the" >&2
+	echo "node's folder. If the files still differ, run this there as root: cp -p /etc/payhub/payhub.yaml /etc/payhub/payhub.yaml.sent" >&2
+	exit 1
+fi`
+
 // checkOnMachine validates a node's settings with the program that is installed there. New settings replace the old ones only then.
 func (h hosts) checkOnMachine(ctx context.Context, id int32) error {
 	if !h.distributes {
@@ -47,8 +56,8 @@ func (h hosts) checkOnMachine(ctx context.Context, id int32) error {
 		return err
 	}
 	return h.asRoot(ctx, id, io.Discard, strings.Join([]string{
-		"umask 027", "trap 'rm -f " + staged + "' EXIT", write, "chgrp payhub " + staged,
-		asNode + "config show --config " + staged, "mv " + staged + " " + nodeSettings,
+		"umask 027", "trap 'rm -f " + staged + "' EXIT", write, "chgrp payhub " + staged, refuseEdits,
+		asNode + "config show --config " + staged, "mv " + staged + " " + nodeSettings, "cp -p " + nodeSettings + " " + nodeSettings + ".sent",
 	}, "\n"))
 }
 

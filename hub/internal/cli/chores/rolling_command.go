@@ -62,7 +62,7 @@ func rollingCommand(a *kit.App, f *siteFlags, target program, c *cobra.Command) 
 	flags := c.Flags()
 	flags.StringToStringVar(&f.addresses, "nodes", nil, "in place of DIR: the management address of each node, as ID=HOST:PORT")
 	flags.StringVar(&f.hosts.installer, "install", "", "shell command that installs the program for node $NODE on $HOST, before its restart")
-	flags.BoolVar(&f.hosts.distributes, "distribute", false, "replace the payhub.yaml of each machine with that in DIR, before its restart")
+	flags.BoolVar(&f.hosts.distributes, "distribute", false, "replace each machine's payhub.yaml with that in DIR, unless it was edited there")
 	flags.StringSliceVar(&r.accepted, "accept", nil, "go on despite these: "+strings.Join(risks, ", "))
 	return c
 }
