@@ -30,7 +30,7 @@ func TestANodeServesAThousandTenantsInOneGiB(t *testing.T) {
 			})
 		})
 		t.Run(fmt.Sprint("files/", tenants), func(t *testing.T) {
-			s := initTenants(newSite(t, 1), tenantList(tenants), "")
+			s := initTenants(newSite(t, 1), tenantList(tenants), "--waive-ledger-backup")
 			s.measureTenants(tenants)
 			s.until("", fmt.Sprintf("ls -l /proc/%d/fd | grep -q ledger- || echo closed", s.nodes[0].Process.Pid), "closed")
 		})

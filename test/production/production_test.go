@@ -142,7 +142,7 @@ func (s *site) expectPaidOnce(payments map[string]string) {
 
 // One node keeps its store and ledgers in files, which a backup lacks.
 func TestOneNodeIsRestoredWithItsFiles(t *testing.T) {
-	s, steps := initSite(t, 1, ""), readProcedure(t)
+	s, steps := initSite(t, 1, "--waive-ledger-backup"), readProcedure(t)
 	s.start()
 	s.openAccounts()
 	const withNodeKey = "payhub instance create payment-record --cert node-0/gateway.crt --key node-0/gateway.key"
@@ -175,7 +175,7 @@ func TestOneNodeIsRestoredWithItsFiles(t *testing.T) {
 
 // The standby is a copy of the primary's files from before the last payment.
 func TestTheStoreIsRefilledAfterAFailover(t *testing.T) {
-	db, s := startPostgres(t), initSite(t, 1, "")
+	db, s := startPostgres(t), initSite(t, 1, "--waive-ledger-backup")
 	s.sh("", "echo \"PAYHUB_OPERATIONS_STORE='"+strings.ReplaceAll(db.url(), "$", "%24")+"'\" >>node-0/secrets.env")
 	s.start()
 	s.openAccounts()

@@ -92,7 +92,7 @@ func newSite(t *testing.T, backups string) *site {
 }
 
 func (s *site) install(dir string) {
-	s.run("", "init", dir, "--nodes 1 --tenants greenbank,bluebank --first-port", firstPort, "--backups", s.backups)
+	s.run("", "init", dir, "--nodes 1 --waive-ledger-backup --tenants greenbank,bluebank --first-port", firstPort, "--backups", s.backups)
 }
 
 func (s *site) path(name string) string { return filepath.Join(s.dir, name) }

@@ -31,7 +31,7 @@ func TestTheFilesOfEachReleaseStartOnceTheyHaveTheLinesThatTheErrorNames(t *test
 		t.Fatal(released, err)
 	}
 	dir := filepath.Join(t.TempDir(), "hub") // It has the keys and certificates that the files name.
-	if r := payhub(nil, "init", dir, "--nodes", "1", "--tenants", "greenbank,bluebank"); r.code != 0 {
+	if r := payhub(nil, "init", dir, "--nodes", "1", "--waive-ledger-backup", "--tenants", "greenbank,bluebank"); r.code != 0 {
 		t.Fatal(r.err)
 	}
 	edits := [][3]string{ // the part of an error, and a replacement

@@ -14,7 +14,10 @@ import (
 	"github.com/goccy/go-yaml"
 )
 
-const initDatabase = "--postgres postgres://payhub:canary@db.invalid/payhub"
+const (
+	initDatabase = "--postgres postgres://payhub:canary@db.invalid/payhub"
+	initOneNode  = "--nodes 1 --waive-ledger-backup"
+)
 
 func initInto(t *testing.T, flags string) string {
 	t.Helper()
@@ -51,7 +54,7 @@ func TestInitWritesValidFilesForEachTarget(t *testing.T) {
 	for _, flags := range []string{
 		initDatabase,
 		initDatabase + " --target systemd --hosts a.invalid,192.0.2.2,2001:db8::3 --kafka kafka.invalid:9092",
-		"--target compose --image payhub:1",
+		"--target compose --image payhub:1 --waive-ledger-backup",
 	} {
 		dir := initInto(t, flags)
 		checkInitConfig(t, readInitFile(t, dir, "node-2/payhub.yaml"), "/etc/payhub", dir+"/node-2")
@@ -65,7 +68,8 @@ func TestInitWritesValidFilesForEachTarget(t *testing.T) {
 		if info, err := os.Stat(dir + "/offline/backup-key.txt"); err != nil || info.Mode().Perm() != 0o600 {
 			t.Errorf("the backup key: %v, %v", info, err)
 		}
-		if r := payhub(nil, "init", dir, "--tenants", "a", "--nodes", "1"); r.code != 1 || !strings.Contains(r.err, "is not empty") {
+		r := payhub(nil, "init", dir, "--tenants", "a", "--nodes", "1", "--waive-ledger-backup")
+		if r.code != 1 || !strings.Contains(r.err, "is not empty") {
 			t.Errorf("a second init: %+v", r)
 		}
 		if !strings.Contains(flags, "compose") {
@@ -98,7 +102,7 @@ func TestInstallRejectsABackupFolderOfAnotherUID(t *testing.T) {
 
 func TestInitAsksForWhatIsMissing(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "hub")
-	r := payhubTyping("systemd\ngreenbank, bluebank\na.invalid\n\n\nada\n", "init", dir)
+	r := payhubTyping("systemd\ngreenbank, bluebank\na.invalid\npostgres://db.invalid/payhub\n\nada\n", "init", dir)
 	if r.code != 0 {
 		t.Fatalf("%+v", r)
 	}
@@ -112,7 +116,7 @@ func TestInitAsksForWhatIsMissing(t *testing.T) {
 }
 
 func TestInitWritesFurtherAccountSystems(t *testing.T) {
-	dir := initInto(t, "--nodes 1 --account-systems a/loans=https://loans.invalid,a/savings=https://savings.invalid --credit-only a/loans")
+	dir := initInto(t, initOneNode+" --credit-only a/loans --account-systems a/loans=https://loans.invalid,a/savings=https://savings.invalid")
 	text := readInitFile(t, dir, "node-0/payhub.yaml")
 	checkInitConfig(t, text)
 	for _, want := range []string{`"https://loans.invalid", creditOnly: true}`, `id: "savings", kind: http, url: "https://savings.invalid"}`} {
@@ -124,12 +128,12 @@ func TestInitWritesFurtherAccountSystems(t *testing.T) {
 
 func TestInitWritesTheOptionsOfKafka(t *testing.T) {
 	t.Setenv("PAYHUB_SECRET_KAFKA_PASSWORD", "canary")
-	other := initInto(t, "--nodes 1")
+	other := initInto(t, initOneNode)
 	password := filepath.Join(t.TempDir(), "password")
 	if err := os.WriteFile(password, []byte("canary\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	dir := initInto(t, "--nodes 1 --kafka a.invalid:1,b.invalid:1,c.invalid:1 --kafka-retention forever --kafka-ca "+other+"/ca.crt "+
+	dir := initInto(t, initOneNode+" --kafka a.invalid:1,b.invalid:1,c.invalid:1 --kafka-retention forever --kafka-ca "+other+"/ca.crt "+
 		"--kafka-sasl SCRAM-SHA-512 --kafka-user payhub --kafka-password-file "+password)
 	text := readInitFile(t, dir, "node-0/payhub.yaml")
 	checkInitConfig(t, text)
@@ -160,7 +164,7 @@ func TestInitGivesEachNodeTheCredentialsOfS3(t *testing.T) {
 
 func TestAUserIsWarnedBeforeTheCertificateExpires(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		dir := initInto(t, "--nodes 1")
+		dir := initInto(t, initOneNode)
 		warning := func() string {
 			return payhub(nil, "version", "--cert", dir+"/users/admin.crt", "--key", dir+"/users/admin.key").err
 		}
@@ -176,7 +180,7 @@ func TestAUserIsWarnedBeforeTheCertificateExpires(t *testing.T) {
 
 func TestAnEmptyKeyFileIsRejected(t *testing.T) {
 	for file, setting := range map[string]string{"gossip.key": "gossip.keyFile", "mask.key": "mask.key"} {
-		node := initInto(t, "--nodes 1") + "/node-0/"
+		node := initInto(t, initOneNode) + "/node-0/"
 		if err := os.Truncate(node+file, 0); err != nil {
 			t.Fatal(err)
 		}
@@ -189,6 +193,9 @@ func TestAnEmptyKeyFileIsRejected(t *testing.T) {
 func TestInitNamesWhatIsWrongAndWritesNothing(t *testing.T) {
 	for flags, want := range map[string]string{
 		"--tenants a":                                                   "--postgres is missing",
+		"--tenants a --waive-ledger-backup":                             "share a database",
+		"--tenants a --nodes 1":                                         "no backup would hold",
+		"--tenants a --target compose --image payhub:1":                 "no backup would hold",
 		"--tenants a --target docker":                                   "must be local, systemd, compose, helm",
 		"--tenants a --target systemd":                                  "--hosts",
 		"--tenants a --target compose":                                  "--image",

@@ -38,7 +38,7 @@ func startKafkaHub(t *testing.T) kafkaHub {
 		t.Fatal(err)
 	}
 	t.Cleanup(cluster.Close)
-	dir := initInto(t, "--nodes 1 --kafka "+cluster.ListenAddrs()[0])
+	dir := initInto(t, initOneNode+" --kafka "+cluster.ListenAddrs()[0])
 	h := kafkaHub{cluster: cluster, config: dir + "/node-0/payhub.yaml", identity: dir + "/offline/backup-key.txt"}
 	var written struct {
 		Exporters []any

@@ -17,7 +17,7 @@ var initSettings = sync.OnceValues(func() (*config.Loaded, error) {
 	made, err := install.Plan(install.Options{
 		Target: install.Local, Dir: "/payhub", Nodes: 1, Tenants: []string{"greenbank", "bluebank"},
 		Users: install.Users{Operators: []string{"operator"}, Approvers: []string{"approver"}, Administrators: []string{"admin"}},
-		Now:   time.Now(),
+		Now:   time.Now(), WaiveLedgerBackup: true,
 	})
 	if err != nil {
 		return nil, err

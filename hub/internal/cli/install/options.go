@@ -41,6 +41,8 @@ type Options struct {
 	AccountSystems AccountSystems
 	// Postgres is the URL of a database, in which the operations store and each ledger get a schema.
 	Postgres string
+	// WaiveLedgerBackup is the site's statement that it copies the ledgers itself. Without Postgres, nothing else does.
+	WaiveLedgerBackup bool
 	// Backups is a folder or an s3:// address. The audit streams go to the brokers of Kafka, or else to the folder Streams.
 	Backups, Streams string
 	Kafka            Kafka
@@ -141,7 +143,13 @@ func (o Options) validate() error {
 		folders = append(folders, o.Backups)
 	}
 	isHost := func(host string) bool { return hostForm.MatchString(host) || net.ParseIP(host) != nil }
+	var unwaived error
+	if o.Postgres == "" && !o.WaiveLedgerBackup {
+		unwaived = errors.New("--postgres is missing: the ledgers would be on this machine's disk, and no backup would hold the balances. " +
+			"If you keep your own copies of the ledgers, add --waive-ledger-backup")
+	}
 	return errors.Join(
+		unwaived,
 		checkNames("folder", folders, pathForm.MatchString, "an absolute path without spaces, quotes or other special characters"),
 		checkNames("tenant", o.Tenants, tenantForm.MatchString, "1 to 31 letters, digits, '_', '.' or '-'"),
 		o.AccountSystems.validate(o.Tenants),

@@ -62,8 +62,9 @@ func InitCommand(a *kit.App) *cobra.Command {
 	f.StringSliceVar(&o.AccountSystems.CreditOnly, "credit-only", nil, "those of --account-systems that take only credits, each as TENANT/ID")
 	f.IntVar(&o.Nodes, "nodes", 3, "number of nodes")
 	f.StringSliceVar(&o.Hosts, "hosts", nil, "machine of each node, for systemd")
-	f.StringVar(&o.Postgres, "postgres", "",
-		"URL of the database for the operations store and the ledgers; optional for compose and for one node")
+	f.StringVar(&o.Postgres, "postgres", "", "URL of the database for the operations store and the ledgers")
+	f.BoolVar(&o.WaiveLedgerBackup, "waive-ledger-backup", false,
+		"in place of --postgres, for compose or one node: keep the ledgers on this machine, where you back them up yourself")
 	f.StringVar(&o.Backups, "backups", "", "folder that all nodes share, or s3://…; default: DIR/backups, and /mnt/backups for systemd")
 	f.StringVar(&o.S3.KeyID, "s3-key-id", "", "access key id for --backups s3://…; default: the nodes use AWS's credential chain")
 	f.StringVar(&s3SecretFile, "s3-secret-file", "", "file with the secret access key of --s3-key-id")
