@@ -17,6 +17,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/config/netconf"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/connect"
+	"github.com/payhub/payhub/internal/phee/dfsp"
 	"github.com/payhub/payhub/internal/platform/certificate/certificatetest"
 	"github.com/payhub/payhub/internal/testkit"
 )
@@ -50,7 +51,7 @@ func TestAHubThatWantsACertificateGetsTheTenants(t *testing.T) {
 	greenbank := tenant.Tenant{ID: "greenbank", Scheme: "mojaloop", Mojaloop: tenant.Mojaloop{
 		Hub: hub.URL, Secret: strings.Repeat("s", 32), TLS: netconf.Certificates{Cert: files.Cert, Key: files.Key, CA: files.CA},
 	}}
-	n := Node{Metrics: noMetrics{}, Node: connect.Node{
+	n := Node{Metrics: noMetrics{}, Fallback: dfsp.Fallback{}, Node: connect.Node{
 		Loaded: &config.Loaded{}, Log: slog.New(slog.DiscardHandler), Expiries: &connect.Expiries{},
 		WatchExpiry: func(string, func() time.Time) {},
 		OnStop:      func(_ string, stop func(context.Context) error) { t.Cleanup(func() { _ = stop(context.Background()) }) },
