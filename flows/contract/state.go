@@ -165,6 +165,9 @@ func (s Status) Stuck() Status {
 	return doubt(s.Step, "the payer's money is held, and the flow waits for an operator: it has an incident")
 }
 
+// ReasonDecided is the reason of a status that an operator has decided. Callers read a status, so it never has the operator's own words.
+const ReasonDecided = "an operator rejected it"
+
 func doubt(step, reason string) Status { return Status{State: InDoubt, Step: step, Reason: reason} }
 
 func aborted(step string, r Result) Status {
@@ -178,6 +181,8 @@ func aborted(step string, r Result) Status {
 // why puts a result that is not done into words.
 func (r Result) why() string {
 	switch {
+	case r.Source == SourceOperator && r.Outcome == Rejected:
+		return ReasonDecided
 	case r.Reason != "":
 		return r.Reason
 	case r.Code != "":

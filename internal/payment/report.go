@@ -301,7 +301,7 @@ func DecisionResult(o *Operation) Result {
 	r := Result{Reference: o.Reference, Finding: FoundDone, Outcome: Outcome{ProviderReference: o.Decision.Reference, ByOperator: true}}
 	r.DecidedBy = o.Decision.By
 	if o.Decision.Decision == contract.DecideRejected { // the caller reads this reason, and the operator's own is for staff
-		r.Finding, r.Code, r.Reason = FoundRejected, contract.CodeOther, "an operator rejected it"
+		r.Finding, r.Code, r.Reason = FoundRejected, contract.CodeOther, contract.ReasonDecided
 	}
 	return r
 }

@@ -54,7 +54,8 @@ func TestWhateverIsListedCanBeDecided(t *testing.T) {
 		h.awaitListed("tombstone", "IN_DOUBT")
 		h.run("green-operator", "payment", "decide", "tombstone", "rejected", "--reason", "see the statement")
 		h.awaitListed("tombstone", "ABORTED")
-		if got := h.asGreenClient("GET /channel/transfer/tombstone", ""); got.field("transferState") != "ABORTED" {
+		if got := h.asGreenClient("GET /channel/transfer/tombstone", ""); got.field("transferState") != "ABORTED" ||
+			strings.Contains(got.body, "see the statement") {
 			t.Errorf("its caller gets %s", got.body)
 		}
 

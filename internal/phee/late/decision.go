@@ -40,7 +40,7 @@ func (d Decision) Apply(given contract.Status) contract.Status {
 	case d.Decision == contract.DecideDone:
 		return contract.Status{State: contract.Committed, Step: given.Step}
 	case d.Decision == contract.DecideRejected:
-		return contract.Status{State: contract.Aborted, Step: given.Step, Code: contract.CodeOther, Reason: d.Reason}
+		return contract.Status{State: contract.Aborted, Step: given.Step, Code: contract.CodeOther, Reason: contract.ReasonDecided}
 	}
 	return given
 }

@@ -34,7 +34,7 @@ func (p *Payment) Status() contract.Status {
 	if p.Decision.Decision == contract.DecideDone {
 		return contract.Status{State: contract.Committed, Step: s.Step}
 	}
-	return contract.Status{State: contract.Aborted, Step: s.Step, Code: contract.CodeOther, Reason: p.Decision.Reason}
+	return contract.Status{State: contract.Aborted, Step: s.Step, Code: contract.CodeOther, Reason: contract.ReasonDecided}
 }
 
 // HoldOpen reports whether the payer's money is held at an account system of this hub, or may be, as far as the flow got.
