@@ -154,6 +154,23 @@ func TestAnImportedDoubtIsListedAndKeptUntilItIsDecided(t *testing.T) {
 	})
 }
 
+func TestAnImportedIDOfTwoTenantsIsAmbiguous(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		h := startSite(t, "--operations.fourEyes", "[refund]")
+		h.mustImport(export)
+		h.mustImport(export, "--tenant", "redbank")
+		testkit.Contains(t, "at redbank", func() string { return h.as("operator", "GET /api/v1/transfers/old-open", "").body })
+		h.want(http.StatusConflict, h.as("operator", "POST /api/v1/transfers/old-open/decide", `{"decision":"done","reason":"r"}`))
+		h.run("green-operator", "payment", "decide", "old-open", "succeeded", "--reason", "it sees only its own tenant's")
+
+		shown := h.asGreenClient("GET /v1/payments/old-paid", "")
+		repeat := h.asGreenClient("POST /v1/payments", orderToBlue("1"), "Idempotency-Key", "order-1")
+		if !strings.HasPrefix(shown.field("completedAt"), "1999-") || repeat.field("code") != "idempotency_key_reused" {
+			t.Errorf("its caller reads %s, and a repeat gets %s", shown.body, repeat.body)
+		}
+	})
+}
+
 func TestNeitherARollbackNorABatchPaysAnImportedRequestAgain(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		h := startSite(t, "--operations.fourEyes", "[refund]")
@@ -186,6 +203,10 @@ func TestNeitherARollbackNorABatchPaysAnImportedRequestAgain(t *testing.T) {
 			if len(result) <= i+1 || !regexp.MustCompile(want).MatchString(result[i+1]) {
 				t.Fatalf("row %d is not %s: %q", i+1, want, result)
 			}
+		}
+		// The rows that were aborted have paid nothing, so a later import does not name them.
+		if out, _ := h.importFile("operator", export); strings.Contains(out, `"old-paid" may be paid twice`) {
+			t.Error(out)
 		}
 	})
 }

@@ -90,6 +90,13 @@ func TestAPaymentHasTheStateAndTheAmountOfItsTraces(t *testing.T) {
 	}
 }
 
+func TestFlagsAreReadAsASpreadsheetSavesThem(t *testing.T) {
+	rows, _, err := rowsOf(traceHeadings + strings.ReplaceAll(exportOf("booked"), "false", "FALSE"))
+	if err != nil || len(rows) != 1 || rows[0].State != contract.Committed {
+		t.Errorf("%+v, %v", rows, err)
+	}
+}
+
 func TestACurrencyIsReadInEitherCase(t *testing.T) {
 	rows, rejections, err := rowsOf("transaction_id,request_id,outcome,completed_at,amount,currency\na,k,,,1.250,kwd\n")
 	if len(rows) != 1 || rows[0].Amount != (contract.Amount{Value: "1.250", Currency: "KWD"}) {

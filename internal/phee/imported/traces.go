@@ -41,6 +41,9 @@ func traceOf(cell func(string) string) (observer.Trace, error) {
 	if json.Unmarshal([]byte(value), &text) == nil {
 		value = text
 	}
+	if value == "TRUE" || value == "FALSE" { // as a spreadsheet saves them
+		value = strings.ToLower(value)
+	}
 	return observer.Trace{At: at, Kind: kind, Name: cell("name"), Value: value}, nil
 }
 

@@ -57,6 +57,9 @@ func Payment(r *observer.Payment, status contract.Status) *payment.Payment {
 		},
 	}
 	p.History.Length = r.Length
+	if i := t.Imported; i != nil {
+		p.History.Original = payment.OriginalTimes{CreatedAt: cmp.Or(i.StartedAt, i.EndedAt), CompletedAt: i.EndedAt, Final: i.State}
+	}
 	if r.Reported.Quote.Source == contract.SourceHook && status.State == contract.Aborted {
 		p.Failure = &payment.Rejection{Code: status.Code, Reason: status.Reason, Step: status.Step, ByHook: true}
 	}

@@ -180,10 +180,10 @@ func problemOf(err error) error {
 	}
 	var p *rest.Problem
 	switch {
-	case errors.As(err, new(*intake.ConflictError)):
-		p = rest.Errorf(rest.NotRefundable, "%v", err)
 	case errors.Is(err, sdk.ErrKeyReused):
 		p = rest.Errorf(rest.KeyReused, "the Idempotency-Key was used before for another request")
+	case errors.As(err, new(*intake.ConflictError)):
+		p = rest.Errorf(rest.NotRefundable, "%v", err)
 	case errors.Is(err, sdk.ErrNotFound):
 		p = rest.Errorf(rest.NotFound, "this tenant has no such payment")
 	case errors.As(err, new(*intake.UnsupportedError)):

@@ -175,6 +175,8 @@ func (a *API) problem(r *http.Request, err error) *Problem {
 		return p
 	case errors.Is(err, ops.ErrNotFound), errors.Is(err, sdk.ErrNotFound):
 		return refuse(http.StatusNotFound, "the operations store lags slightly: retry in a second, or check the id", "%s was not found", r.URL.Path)
+	case errors.Is(err, ops.ErrAmbiguous):
+		return refuse(http.StatusConflict, "give one of those keys in place of the id", "%v", err)
 	case errors.Is(err, ops.ErrFilter), errors.Is(err, ops.ErrCursor):
 		return wrong("%v", err)
 	case errors.Is(err, ops.ErrTooMuch):

@@ -34,7 +34,7 @@ func (a *transferAPI) showTransfer(r *request) (any, error) {
 		return nil, err
 	}
 	d := TransferDetail{Incidents: []ops.Incident{}, Actions: []ops.Action{}}
-	if d.Transfer, err = a.store.Transfer(r.Context(), id); err != nil {
+	if d.Transfer, err = a.store.NamedTransfer(r.Context(), id); err != nil {
 		return nil, err
 	}
 	if !d.Request && d.Details.Legs == nil && d.Details.Debit.Value != "" { // A list has only the legs that the hub has executed.

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/operators/backoffice"
 	"github.com/payhub/payhub/internal/auth"
 	"github.com/payhub/payhub/internal/ops"
@@ -75,7 +76,8 @@ func (i Importer) duplicates(ctx context.Context, tenant string, rows []imported
 	}
 	delete(ids, "")
 	under, err := i.Store.TransfersUnderKeys(ctx, tenant, slices.Collect(maps.Keys(ids)))
-	for _, t := range slices.DeleteFunc(under, func(t ops.Transfer) bool { return t.Imported }) {
+	paysNothing := func(t ops.Transfer) bool { return t.Imported || t.State == string(contract.Aborted) }
+	for _, t := range slices.DeleteFunc(under, paysNothing) {
 		for _, id := range ids[t.CorrelationID] {
 			found = append(found, imported.Duplicate{
 				TransactionID: id, RequestID: t.CorrelationID, PaymentID: t.TransactionID, PaymentState: t.State,

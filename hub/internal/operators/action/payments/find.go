@@ -15,7 +15,7 @@ import (
 
 // Find returns the payment with an id. For a refund it returns the payment that moves its money.
 func Find(ctx context.Context, store *ops.Store, id string) (ops.Transfer, error) {
-	t, err := store.Transfer(ctx, id)
+	t, err := store.NamedTransfer(ctx, id)
 	if err != nil || !t.Request || t.Details.TransferID == "" {
 		return t, err
 	}
