@@ -37,8 +37,6 @@ export const factsEn = {
   'fact.reason-invalid.next': 'Write a short one.',
   'fact.too-many-rows': 'The query reads too many rows.',
   'fact.too-many-rows.next': 'Add a period, a status or an ID.',
-  'fact.upgrade-unfinished': 'This needs an upgrade that is not finished.',
-  'fact.upgrade-unfinished.next': 'Have your administrator raise the data format.',
 
   'fact.amount-invalid': 'The amount must be above zero, and at most {limit}.',
   'fact.amount-invalid.short': 'The amount must be above zero, in whole minor units of its currency.',

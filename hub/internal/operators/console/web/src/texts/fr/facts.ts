@@ -38,8 +38,6 @@ export const factsFr: Record<keyof typeof factsEn, string> = {
   'fact.reason-invalid.next': 'Saisissez un motif court.',
   'fact.too-many-rows': 'La recherche porte sur trop de lignes.',
   'fact.too-many-rows.next': 'Ajoutez une période, un statut ou un identifiant.',
-  'fact.upgrade-unfinished': 'Cela exige une mise à niveau qui n’est pas terminée.',
-  'fact.upgrade-unfinished.next': 'Demandez à votre administrateur de relever le format des données.',
 
   'fact.amount-invalid': 'Le montant doit être supérieur à zéro, et d’au plus {limit}.',
   'fact.amount-invalid.short': 'Le montant doit être supérieur à zéro, sans plus de décimales que sa devise.',
