@@ -67,13 +67,18 @@ type facts struct {
 	Original      string                     `json:"originalTransactionId"`
 	Account       string                     `json:"account"`            // the payee's, of a transfer that a scheme brought
 	Incoming      string                     `json:"incomingTransferId"` // what the keys derive from, where that is not the transaction
-	References    map[string]string          `json:"$references"`
 	Labels        labels                     `json:"-"`
 	HookFee       contract.HookFee           `json:"hookFee"`
-	OwnPayout     bool                       `json:"$ownPayout"`
-	Imported      *payment.OriginalTimes     `json:"$imported"`
+	journalFacts
 	// Payment is set for a payment with legs. The other fields are then derived from it.
 	Payment *payment.Payment `json:"$payment"`
+}
+
+// journalFacts are those that no variable has.
+type journalFacts struct {
+	References map[string]string      `json:"$references"`
+	OwnPayout  bool                   `json:"$ownPayout"`
+	Imported   *payment.OriginalTimes `json:"$imported"`
 }
 
 // foundParty is what a look-up answered: at the ledger here an account, over a scheme an institution.

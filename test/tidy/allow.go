@@ -13,7 +13,6 @@ type Allowance struct {
 // Allowed are the exceptions. The list may only shrink: an entry that is no longer needed fails
 // the test, and a new one needs maxAllowed to be raised, which a reviewer sees.
 var Allowed = []Allowance{
-	{"type-size", "hub/internal/config/tenant.Tenant", "it mirrors a tenant's settings, which are a list by nature"},
 	{"type-size", "adapters/mojaloop.Options", "it mirrors the settings below mojaloop, which are a list by nature"},
 	{"type-size", "internal/ops.Transfer", "it is one row, with the flat fields that the operations API sends"},
 	{"type-size", "engine/record.Job", "the members of Zeebe's record, which are exported flat"},
@@ -21,4 +20,4 @@ var Allowed = []Allowance{
 }
 
 // maxAllowed is the length of the list.
-const maxAllowed = 5
+const maxAllowed = 4

@@ -4,6 +4,7 @@ package tidy
 
 import (
 	"fmt"
+	"go/token"
 	"os"
 	"path/filepath"
 	"strings"
@@ -15,7 +16,7 @@ import (
 // houseOf returns a house that has these files and no packages.
 func houseOf(t *testing.T, files map[string]string) *House {
 	t.Helper()
-	house := &House{Root: t.TempDir()}
+	house := &House{Root: t.TempDir(), Fset: token.NewFileSet()}
 	for name, text := range files {
 		file := filepath.Join(house.Root, filepath.FromSlash(name))
 		if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {

@@ -115,7 +115,7 @@ type sizedType struct {
 // sizedTypes lists the types that are not generated. It leaves out the configuration, which is a list by nature.
 func (h *House) sizedTypes() (sized []sizedType) {
 	for _, p := range h.Packages {
-		if p.Path == "hub/internal/config" || len(p.Files) == 0 {
+		if p.Path == "hub/internal/config" || p.Path == "hub/internal/config/tenant" || len(p.Files) == 0 {
 			continue
 		}
 		scope := p.Types.Scope()
