@@ -80,6 +80,7 @@ func (d *Directory) All() []Tenant { return *d.tenants.Load() }
 
 // IDs lists the ids of some tenants.
 func IDs(tenants []Tenant) (ids []string) {
+	ids = slices.Grow(ids, len(tenants))
 	for i := range tenants {
 		ids = append(ids, tenants[i].ID)
 	}
