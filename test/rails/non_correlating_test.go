@@ -42,13 +42,18 @@ func (p openPayout) ends(outcome string) {
 	}
 }
 
-func (p openPayout) expectPaidOnce() {
+// expectPaidOnce expects open work only if the caller has been told of a failure.
+func (p openPayout) expectPaidOnce(wasAborted bool) {
 	p.t.Helper()
 	p.await(p.id, "COMMITTED")
 	time.Sleep(5 * time.Second)
 	p.expectBooks("green-1 990.00")
 	p.expectSends(1)
-	p.expectAt("/api/v1/inbox?open=true", `"items":[]`)
+	if wasAborted {
+		p.expectAt("/api/v1/inbox?open=true", `"name":"payment.succeeded-late"`)
+	} else {
+		p.expectAt("/api/v1/inbox?open=true", `"items":[]`)
+	}
 }
 
 // The numbers are those of docs/concepts/payment-lifecycle.md. N1 is TestADFSPMovesToANewHubWithPayoutsOpen.
@@ -106,7 +111,7 @@ func TestNonCorrelatingCallbacks(t *testing.T) {
 		hubtest.Run(t, c.name, func(t *testing.T) {
 			p := startOpenPayout(t, func(h *hub) { h.payOut("10") })
 			c.play(p)
-			p.expectPaidOnce()
+			p.expectPaidOnce(strings.HasPrefix(c.name, "N3 "))
 		})
 	}
 
@@ -120,7 +125,7 @@ func TestNonCorrelatingCallbacks(t *testing.T) {
 		p.ends(rejected)
 		p.expectAt(batch.PollingPath, `"failed":1,`, `"status":"COMPLETED"`)
 		p.ends(done)
-		p.expectPaidOnce()
+		p.expectPaidOnce(true)
 		p.expectAt(batch.PollingPath, `"successful":1,`, `"failed":0,`)
 	})
 
