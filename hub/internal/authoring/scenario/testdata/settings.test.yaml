@@ -8,9 +8,9 @@ cases:
   - name: a route chooses the rail
     expect: {state: COMMITTED, legs: {payer: {}, payee: {rail: wallets}}, balances: {alice: 440}}
 
-  - name: a payee without a route is rejected
+  - name: a payee without a route is looked for among the only tenant's customers
     payment: {payee: "MSISDN:255700000009"}
-    expect: {state: REJECTED}
+    expect: {state: ABORTED, code: PARTY_NOT_FOUND}
 
   - name: a limit counts the payments of a day
     steps:
