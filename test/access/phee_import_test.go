@@ -196,7 +196,7 @@ func TestNeitherARollbackNorABatchPaysAnImportedRequestAgain(t *testing.T) {
 			t.Fatal(accepted.body)
 		}
 		id := accepted.field("id")
-		testkit.Contains(t, `"failed":2`, func() string { return h.asGreenClient("GET /v1/batches/"+id, "").body })
+		testkit.Contains(t, `"aborted":2`, func() string { return h.asGreenClient("GET /v1/batches/"+id, "").body })
 		time.Sleep(5 * time.Second) // for the operations store
 		result := strings.Split(h.asGreenClient("GET /v1/batches/"+id+"/result.csv", "").body, "\n")
 		for i, want := range []string{"ABORTED.*old-paid", "COMMITTED", "ABORTED.*old-open", "COMMITTED"} {
