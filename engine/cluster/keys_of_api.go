@@ -11,8 +11,11 @@ const queryKeysOfAPI = "keys-of-api"
 
 // KeysOfAPI returns, by tenant, the idempotency keys with which instances were created in an API. It fails unless every partition responds.
 func KeysOfAPI(ctx context.Context, r Asker, api string) (map[string][]string, error) {
-	all := map[string][]string{}
-	for _, id := range r.PartitionIDs() {
+	all, partitions := map[string][]string{}, r.PartitionIDs()
+	if len(partitions) == 0 {
+		return nil, ErrUnknownPartition
+	}
+	for _, id := range partitions {
 		var own map[string][]string
 		response, err := r.Query(ctx, id, queryKeysOfAPI, []byte(api))
 		if err == nil {

@@ -105,7 +105,7 @@ var ordered = [tableCount]bool{
 	tableTimerDue: true, tableTimerOwner: true, tableMessageBuffer: true, tableMessageDeadline: true,
 	tableMessageCorrelated: true, tableMessageSubscriptionIndex: true, tableProcessMessageSubscription: true,
 	tableMessageStart: true, tableMessageStartDefinition: true, tableTakenFlow: true,
-	tableCreatedOnceExpiry: true, tableExporter: true, tableFollowUp: true, tableIncidentElement: true,
+	tableCreatedOnce: true, tableCreatedOnceExpiry: true, tableExporter: true, tableFollowUp: true, tableIncidentElement: true,
 	tableProcess: true, tableOutbox: true, tablePosted: true, tableDistribution: true,
 	tableBoundKeyExpiry: true, tableMessageMemoryExpiry: true, tableExporterStatus: true,
 	tableDecisionRequirements: true, tableDecision: true, tableForm: true, tableResource: true, tableVersion: true,
