@@ -40,10 +40,17 @@ func (a *API) importPart(r *request) (any, error) {
 	if err := r.plain(); err != nil {
 		return nil, err
 	}
-	if a.importer == nil || !slices.Contains(a.tenants, tenant) {
-		return nil, RejectImport(errors.New("hub.tenants has no such tenant"))
+	noTenant := RejectImport(errors.New("hub.tenants has no such tenant"))
+	if a.importer == nil {
+		return nil, noTenant
 	}
-	report, err := a.importer.Import(ctx, ImportRequest{Tenant: tenant, Decode: r.readWithin, Approve: func(summary any) error {
+	decode := func(maxBytes int64, shape jsonlimit.Limits, into any) error {
+		if err := r.readWithin(maxBytes, shape, into); err != nil || slices.Contains(a.tenants, tenant) {
+			return err
+		}
+		return noTenant
+	}
+	report, err := a.importer.Import(ctx, ImportRequest{Tenant: tenant, Decode: decode, Approve: func(summary any) error {
 		if len(a.actions.FourEyes) == 0 {
 			return nil
 		}
