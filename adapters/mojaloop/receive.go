@@ -21,7 +21,7 @@ const (
 	apiTransactionRequest = "transactionRequest" // of requests to pay that we send
 )
 
-// CallbackTTL is how long, in seconds, a callback is kept for somebody to wait for it: the flow may be on its way there.
+// CallbackTTL is how long, in seconds, a callback is buffered, because its flow may not have subscribed yet.
 const CallbackTTL = 60
 
 // keptHeaders are those of a callback that people may need; signatures and credentials are not.

@@ -48,7 +48,7 @@ func IsSettlement(process string) bool {
 	return process == contract.LateBooking || process == contract.LateCollection || process == contract.LateReversal || process == contract.HoldCheck
 }
 
-// IsSettlementVariable tells whether a root variable matters for another instance's payment: that of a settlement, or a decision.
+// IsSettlementVariable reports whether a root variable matters for another instance's payment: that of a settlement, or a decision.
 func IsSettlementVariable(process, name string) bool {
 	if !IsSettlement(process) {
 		return process == flows.PaymentRecord && name == pheelate.VarDecision

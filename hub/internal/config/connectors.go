@@ -12,7 +12,8 @@ func (l *Loaded) validateConnectors(refuse func(key, format string, args ...any)
 	for i, h := range c.HTTP.Certificates {
 		switch {
 		case h.Host == "" || strings.ContainsAny(h.Host, ":/*"):
-			refuse("connectors.http.certificates", "has %q as the host of entry %d: must be a name such as api.example, without scheme and port", h.Host, i+1)
+			const notAHost = "has %q as the host of entry %d: must be a name such as api.example, without scheme and port"
+			refuse("connectors.http.certificates", notAHost, h.Host, i+1)
 		case (h.Cert == "") != (h.Key == ""):
 			refuse("connectors.http.certificates", "has only one of cert and key for %s: a certificate needs its key", h.Host)
 		case h.Cert == "" && h.CA == "":

@@ -9,7 +9,7 @@ type Certificates struct {
 	CA   string `koanf:"ca" setting:"file"`
 }
 
-// On tells whether any of the files is named.
+// On reports whether any of the files is named.
 func (c Certificates) On() bool { return c != Certificates{} }
 
 // Limits are those of one institution's calls at one host; 0 is none.

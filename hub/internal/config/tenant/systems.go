@@ -52,7 +52,8 @@ type AccountSystem struct {
 	Scopes []string `koanf:"scopes" setting:"public"`
 	// TLS is the client certificate for the kind http, and the CA of the adapter and its token endpoint.
 	TLS netconf.Certificates `koanf:"tls"`
-	// Holds is for the kind http: native (the default), or debit for a core without holds, where a hold is a debit and a release credits it back.
+	// Holds is for the kind http: native (the default), or debit for a core without holds, where a hold is a debit and a release
+	// credits it back.
 	Holds string `koanf:"holds" setting:"public"`
 	// SendInstruction is for the kind http: each write also has the payment's parties and description.
 	SendInstruction bool `koanf:"sendInstruction"`
