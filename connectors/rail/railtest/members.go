@@ -66,9 +66,16 @@ func (e *envelopes) open(r rail.SubmissionResult, op rail.Operation) rail.Result
 	return outcomeOf(r, op)
 }
 
+func (t trial) keepRequestID(op rail.Operation, result rail.Result) rail.Result {
+	if result.NoReceipt && result.ProviderReference != "" {
+		t.requestIDs.LoadOrStore(op.Reference, result.ProviderReference)
+	}
+	return result
+}
+
 func (t trial) sendUnrecorded(ctx context.Context, op rail.Operation) rail.Result {
 	if t.envelopes == nil {
-		return t.Rail.Send(ctx, op)
+		return t.keepRequestID(op, t.Rail.Send(ctx, op))
 	}
 	s, _, err := t.envelopes.seal(t, op)
 	if err != nil {
@@ -82,7 +89,10 @@ func (t trial) sendUnrecorded(ctx context.Context, op rail.Operation) rail.Resul
 
 func (t trial) queryUnrecorded(ctx context.Context, op rail.Operation) rail.Result {
 	if t.envelopes == nil {
-		return t.Rail.Query(ctx, op)
+		if id, kept := t.requestIDs.Load(op.Reference); kept && op.ProviderReference != "" {
+			op.ProviderRequestID = id.(string)
+		}
+		return t.keepRequestID(op, t.Rail.Query(ctx, op))
 	}
 	if t.can.NoQuery {
 		return rail.Result{Reason: string(noQuery)}

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/google/uuid"
@@ -150,7 +151,7 @@ func (c Check) run(ctx context.Context, s Subject, proxies Proxies, yield func()
 	if s.Hub != nil {
 		s.Hub.connect(s.Rail)
 	}
-	t := trial{Subject: s, Proxies: proxies, can: can, kind: c.kind, yield: yield}
+	t := trial{Subject: s, Proxies: proxies, can: can, kind: c.kind, requestIDs: &sync.Map{}, yield: yield}
 	if c.kind == rail.Payout && can.Submissions != nil && c.inBulk == hasBothWays {
 		t, err = t.inSubmissions()
 	}
@@ -233,6 +234,8 @@ type trial struct {
 	unobserved error
 	// record is nil without a proxy.
 	record *record
+	// requestIDs has, by an operation's reference, the id that the provider gave in place of a receipt. payhub keeps it for later queries.
+	requestIDs *sync.Map
 	// yield lets other checks run beside the rest of this one.
 	yield func()
 }

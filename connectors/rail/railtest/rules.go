@@ -126,13 +126,29 @@ func staysDone(ctx context.Context, t trial) error {
 
 const queryByReference = "query by payhub's reference, if the provider can"
 
-func foundWithoutReceipt(ctx context.Context, t trial) error {
+// payAndForget pays, and returns what payhub finds out without the provider's reference.
+func (t trial) payAndForget(ctx context.Context) (rail.Result, error) {
 	op, _, err := t.pay(ctx)
 	if err != nil {
-		return err
+		return rail.Result{}, err
 	}
 	result := t.queryAfterLoss(ctx, op)
+	if _, reads := t.Rail.(rail.CallbackReader); reads && t.Hub != nil {
+		// A query can find the outcome while the callback that names the operation is still on its way.
+		waiting, cancel := context.WithTimeout(ctx, callbackWait)
+		defer cancel()
+		for poll := (poller{hub: t.Hub}); result.State == rail.Unknown && poll.wait(waiting); {
+			result = t.queryAfterLoss(ctx, op)
+		}
+	}
+	return result, nil
+}
+
+func foundWithoutReceipt(ctx context.Context, t trial) error {
+	result, err := t.payAndForget(ctx)
 	switch {
+	case err != nil:
+		return err
 	case result.State == rail.Unknown:
 		return unproven{"the rail needs the provider's reference, so each lost response will need an operator", queryByReference}
 	case result.State == rail.None && t.can.Idempotent: // payhub sends it again, and gets the first result
@@ -323,8 +339,8 @@ func lostResponse(ctx context.Context, t trial) error {
 
 // needsReceipt reports whether the rail finds an operation only by the provider's reference.
 func (t trial) needsReceipt(ctx context.Context) bool {
-	op, _, err := t.pay(ctx)
-	return err == nil && t.queryAfterLoss(ctx, op).State == rail.Unknown
+	result, err := t.payAndForget(ctx)
+	return err == nil && result.State == rail.Unknown
 }
 
 func unlistedCode(ctx context.Context, t trial) error {
