@@ -42,6 +42,8 @@ type pass struct {
 	isExport bool
 	// inVariables is set while the pass is in the variables of a flow, if the masker hides unlisted ones.
 	inVariables bool
+	// atNames is set while the next object has variables by their names. isForeign is set in one that is not the hub's own.
+	atNames, isForeign bool
 	// inPayment is set while the pass is in an object that describes a payment.
 	inPayment bool
 }
@@ -149,20 +151,25 @@ func (p *pass) object(outer treatment) bool {
 		return true
 	}
 	var seen siblings
+	hasNames, wasForeign := p.atNames, p.isForeign
+	p.atNames = false
 	for {
 		p.space()
 		start := p.at
 		name, ok := p.text()
-		if ok && p.inVariables && !isOneWord(name) { // such as a map by the parties' names
+		if ok && p.inVariables && (!isOneWord(name) || p.isForeign && p.masker.hasNumber(name)) { // such as a map by the parties
 			p.hideKey(start, name)
 		}
 		if !ok || !p.next(':') {
 			return false
 		}
 		p.space()
+		// A journal has the request of each task, which the flow has written.
+		p.isForeign = wasForeign || hasNames && !isOwnVariable(name) || p.inVariables && string(name) == "request"
 		if !p.member(name, p.treatmentOf(name, outer, &seen), &seen) {
 			return false
 		}
+		p.isForeign = wasForeign
 		if !p.next(',') {
 			return p.next('}')
 		}
@@ -175,6 +182,8 @@ type siblings struct {
 	hasName  bool
 	hasScope bool
 	variable bool // value is a string of JSON
+	own      bool // value is one of the hub's own variables
+	journal  bool // variables are those of a journal's entry
 	party    bool // name is a holder's
 	payment  bool // value is one of the objects that describe a payment
 	refund   bool // reason is the text of a refund's caller
@@ -219,6 +228,8 @@ func (p *pass) inContext(name []byte, t, outer treatment, seen *siblings) treatm
 		if p.masker.forViewers && p.atString() {
 			t = hide
 		}
+	case "sequence":
+		seen.journal = true
 	case "originalTransactionId":
 		seen.refund = true
 	case "reason":
@@ -262,7 +273,7 @@ func (p *pass) noteName(isName bool, seen *siblings) {
 	if p.at = at; !ok {
 		return
 	}
-	seen.named, seen.hasName, seen.payment = p.masker.of(text), isName, isPaymentObject(text)
+	seen.named, seen.hasName, seen.payment, seen.own = p.masker.of(text), isName, isPaymentObject(text), isOwnVariable(text)
 	if seen.named == structure {
 		seen.named = unlisted
 	}
@@ -277,6 +288,11 @@ func (p *pass) member(name []byte, t treatment, seen *siblings) (ok bool) {
 	enters := outside && !p.masker.showsAll && p.holdsVariables(name, seen.hasName || seen.hasScope)
 	if enters {
 		p.inVariables = true
+		p.atNames = string(name) == "variables" && !seen.journal
+		p.isForeign = string(name) != "variables" && (string(name) != "value" || !seen.own)
+	}
+	if p.isForeign && t != hide && t != cleared && t != code {
+		t = unlisted
 	}
 	wasInPayment := p.inPayment
 	if isPaymentObject(name) || seen.payment && string(name) == "value" {
@@ -291,7 +307,7 @@ func (p *pass) member(name []byte, t treatment, seen *siblings) (ok bool) {
 	default:
 		ok = p.value(t)
 	}
-	p.inVariables, p.inPayment = !outside, wasInPayment
+	p.inVariables, p.inPayment, p.atNames = !outside, wasInPayment, false
 	return ok
 }
 
@@ -335,7 +351,7 @@ func (p *pass) hideText(start int, raw []byte, t treatment) {
 			return
 		}
 	}
-	if p.deniesByDefault() && !t.admits(text) || p.masker.hidesCode(text, t) {
+	if p.deniesByDefault() && (!t.admits(text) || t == chosen && p.masker.hasNumber(text)) || p.masker.hidesCode(text, t) {
 		p.hideText(start, raw, hide)
 		return
 	}
@@ -366,7 +382,8 @@ func (p *pass) variable(t treatment) bool {
 
 // embedded treats the valid JSON that the string from start to at contains.
 func (p *pass) embedded(start int, text []byte, t treatment) {
-	inner := pass{masker: p.masker, in: text, depth: p.depth, isExport: p.isExport, inVariables: p.inVariables, inPayment: p.inPayment}
+	inner := *p
+	inner.in, inner.at, inner.out, inner.copied = text, 0, nil, 0
 	if !inner.value(t) { // nested too deeply
 		p.replace(start, quote(inner.broken()))
 	} else if inner.out != nil {

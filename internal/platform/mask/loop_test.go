@@ -9,9 +9,10 @@ import (
 
 func TestTheItemsOfALoopAreMasked(t *testing.T) {
 	for variables, readable := range map[string]bool{
-		`{"1":"Ada","2":"Amina"}`: false,
-		`{"417":{"id":"Amina"}}`:  false,
-		`{"3ds":{"id":"Amina"}}`:  true,
+		`{"1":"Ada","2":"Amina"}`:     false,
+		`{"417":{"id":"Amina"}}`:      false,
+		`{"3ds":{"id":"Amina"}}`:      false, // A flow has set it.
+		`{"prepared":{"id":"Amina"}}`: true,
 	} {
 		doc, err := record.ParseDocument([]byte(variables))
 		if err != nil {

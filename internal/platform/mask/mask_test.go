@@ -2,7 +2,6 @@ package mask
 
 import (
 	"encoding/json"
-	"fmt"
 	"strings"
 	"testing"
 
@@ -191,14 +190,4 @@ func FuzzJSON(f *testing.F) {
 			t.Errorf("%q became %q", text, out)
 		}
 	})
-}
-
-func BenchmarkRecord(b *testing.B) {
-	m := masker(b, Options{})
-	text := fmt.Appendf(nil, `{"partitionId":1,"value":{"name":"payer","scopeKey":2251799813685249,"processInstanceKey":2251799813685249,"processDefinitionKey":2251799813685250,"bpmnProcessId":"transfer-local","tenantId":"<default>","value":"{\"partyIdType\":\"MSISDN\",\"partyIdentifier\":\"27710101999\"}"},"key":2251799813685251,"position":4711,"timestamp":1766082211000,"valueType":"VARIABLE","intent":"CREATED","recordType":"EVENT","rejectionType":"NULL_VAL","rejectionReason":"","sourceRecordPosition":4700,"brokerVersion":"8.9.0","recordVersion":1,"authorizations":{"authorized_tenants":["<default>"]},"operationReference":-1,"batchOperationReference":-1}`)
-	b.SetBytes(int64(len(text)))
-	b.ReportAllocs()
-	for b.Loop() {
-		m.Record(text)
-	}
 }

@@ -24,15 +24,14 @@ var readable = map[treatment][]string{
 		"payeeFsp", "initiatorFspId", "destinationFspId", "source", "channel",
 		"id", "actionId", "refundId", "refundOf", "incomingTransferId", "holdKey", "releaseKey", "incidentKey", "inboxKey", "place",
 		"process", "bpmnProcessId", "elementId", "method", "api", "at", "until", "expiration", "originDate", "takenAt",
-		// A caller chooses these, and may use a phone number.
-		"reference", "clientRefId", "correlationId", "clientCorrelationId", "requestId",
 		// Payments with legs, in their variables and journals.
 		"side", "leg", "finding", "rail", "payerRail", "payeeRail", "rounding", "traceparent",
 		"returnOf", "parkedAt", "retryAt", "activeAt",
 		"timeoutMillis", "acceptedAt", "changedAt", "sentAt", "since", "desk", "resolved", "receivedAt",
 	},
-	code:  {"code", "schemeCode", "errorCode", "reasonCode", "purpose"},
-	staff: {"access", "action", "approval", "actionSuspension", "actionCancellation", "operator"},
+	chosen: {"reference", "clientRefId", "correlationId", "clientCorrelationId", "requestId", "idempotencyKey"},
+	code:   {"code", "schemeCode", "errorCode", "reasonCode", "purpose"},
+	staff:  {"access", "action", "approval", "actionSuspension", "actionCancellation", "operator"},
 	structure: {
 		// The envelope of a record.
 		"valueType", "intent", "recordType", "rejectionType", "brokerVersion", "authorized_tenants",
@@ -44,12 +43,25 @@ var readable = map[treatment][]string{
 		"resourceId", "resourceName", "resourceProp", "versionTag", "namespace", "formId", "candidateGroupsList", "dueDate", "followUpDate",
 		"decisionId", "decisionName", "decisionType", "decisionRequirementsId", "decisionRequirementsName", "failedDecisionId",
 		"decisionEvaluationInstanceKey", "inputId", "inputName", "ruleId", "outputId", "outputName",
-		"idempotencyKey", "bodyHash", "scheduledAt",
+		"bodyHash", "scheduledAt",
 		// The events of payments and batches.
 		"institution", "bankCode", "system", "grant", "providerReference", "providerCode", "party", "payment",
 		"batch", "original", "startedBy", "started", "repeatOf", "repeats", "transfer", "retryOf", "duplicateOf",
 		"createdAt", "completedAt", "executeAt", "expiresAt",
 	},
+}
+
+// isOwnVariable reports whether the hub sets a variable, and no flow, worker or caller can. The list of readable fields holds only in
+// these and in journals.
+func isOwnVariable(name []byte) bool {
+	switch string(name) {
+	case "transactionId", "tenantId", "payeeTenantId", "payer", "payee", "amount", "refundOf", "repeatOf", "originalTransactionId",
+		"paymentHooks", "prepared", "paymentOutcome", "startedPayment", "payhubJournal", "payhubReport", "payhubOrigin",
+		"clientRefId", "clientCorrelationId", "batchId", "initiator", "initiatorType", "scenario", "traceparent",
+		"access", "action", "approval", "actionSuspension", "actionCancellation", "operator", "inbound", "decision":
+		return true
+	}
+	return false
 }
 
 // staffFields stay readable in an object that records what a user did. The first three name the user.

@@ -99,6 +99,25 @@ func (m *Masker) number(text []byte) (end int) {
 	return 0
 }
 
+// hasNumber reports whether any run of digits in a word looks like a phone or card number, as in INV-27710100001. The digits of a
+// generated id do not count.
+func (m *Masker) hasNumber(word []byte) bool {
+	const shortestID, uuidBeforeLastGroup = 26, 24
+	for start, end := 0, 0; start < len(word); start = end + 1 {
+		end = start + run(word[start:], "")
+		endsUUID := start >= uuidBeforeLastGroup && word[start-1] == '-' && word[start-6] == '-' && word[start-11] == '-' && word[start-16] == '-'
+		if endsUUID || end-start >= shortestID {
+			continue
+		}
+		for digits := range bytes.FieldsFuncSeq(word[start:end], func(c rune) bool { return c < '0' || c > '9' }) {
+			if m.number(digits) > 0 {
+				return true
+			}
+		}
+	}
+	return false
+}
+
 // luhn checks the last digit of a card's number.
 func luhn(digits []byte) bool {
 	sum := 0

@@ -9,6 +9,7 @@ const (
 	keep                        // never hidden
 	identifier                  // never hidden if it is one word
 	harmless                    // readable if it is one word
+	chosen                      // as harmless, unless a part of it looks like a phone or card number
 	code                        // readable if it has the form of a code
 	cleared                     // readable
 	staff                       // as harmless, for an object that records which user acted
@@ -21,7 +22,7 @@ func (t treatment) admits(text []byte) bool {
 	switch t {
 	case keep, cleared:
 		return true
-	case identifier, harmless, staff:
+	case identifier, harmless, chosen, staff:
 		return isOneWord(text)
 	case code:
 		return isCode(text)

@@ -16,19 +16,24 @@ func TestUnlistedVariablesAreMasked(t *testing.T) {
 	}
 	marked, pseudonym := regexp.MustCompile(`<[^>]*>`), regexp.MustCompile(`masked-[\w-]{16}`)
 	for _, text := range []string{ // what is in angle brackets is masked
-		`{"type":"mail","variables":{"customer":"<Ann>","orderId":"A1","count":3,"ok":true,"state":"DONE","list":["<Ann>"]}}`,
-		`{"name":"copy","scopeKey":1,"value":"{\"of\":\"<Ann>\",\"currency\":\"USD\"}","bpmnProcessId":"p"}`,
+		`{"type":"mail","variables":{"customer":"<Ann>","orderId":"A1","count":3,"ok":true,"state":"<DONE>","list":["<Ann>"]}}`,
+		`{"name":"copy","scopeKey":1,"value":"{\"of\":\"<Ann>\",\"id\":\"<Ann>\"}","bpmnProcessId":"p"}`,
 		`{"name":"orderId","value":"\"A1\""}`,
 		`{"variables":[{"name":"count","value":"3"},{"name":"copy","value":"\"<Ann>\""}]}`,
 		`{"decisionOutput":"\"<Ann>\"","decisionName":"Watchlist"}`,
 		`{"variables":{"access":{"who":"ada@bank.example","what":"login"},"subject":"<ann@home.example>","who":"<Ann>"}}`,
 		`{"variables":{"prepared":{"atomic":true,"payee":{"account":"<b-1>","name":"<Ann>","amount":{"amount":"9.50","currency":"USD"}}}}}`,
-		`{"variables":{"payeeRail":"bank","rounding":"half-up","feeAccount":"<fees>","legs":[{"id":"fee","side":"credit","name":"<Ann>"}]}}`,
-		`{"variables":{"results":[{"reference":"t:hold","finding":"done","reason":"<Ann>","providerReference":"<Ann>"}]}}`,
+		`{"sequence":1,"variables":{"payeeRail":"bank","rounding":"half-up","feeAccount":"<fees>","legs":[{"id":"fee","side":"credit","name":"<Ann>"}]}}`,
+		`{"sequence":1,"variables":{"results":[{"reference":"t:hold","finding":"done","reason":"<Ann>","providerReference":"<Ann>"}]}}`,
 		`{"variables":{"customData":[{"action":{"by":"<Ann>"}}]}}`,
 		`{"variables":{"status":"<Ann Lee>","reference":"<rent of Ann>","action":"<call Ann>","errorCode":"<Ann>","code":"OVER_LIMIT"}}`,
 		`{"variables":{"reference":"<27710100002>","clientRefId":"<ann@home.example>","clientCorrelationId":"order-17"}}`,
 		`{"name":"reference","scopeKey":1,"value":"\"<Ann Lee>\""}`,
+		`{"sequence":1,"variables":{"request":{"name":"<burst>","key":"<27710100001>","id":"<Ann>"}}}`,
+		`{"name":"key","scopeKey":1,"value":"\"<27710100001>\""}`,
+		`{"variables":{"seen":{"<27710100001>":1}}}`,
+		`{"variables":{"clientRefId":"<INV-27710100001>","clientCorrelationId":"<key27710100001>"}}`,
+		`{"variables":{"clientRefId":"INV-20270110-7","clientCorrelationId":"6f2d0c1e-1b2c-4d3e-8f4a-277101000012"}}`,
 		`{"name":"type","scopeKey":1,"value":"\"<Ann>\""}`,
 		`{"variables":{"scores":{"<Ann Lee>":1}},"customHeaders":{"name":"<Ann>"}}`,
 	} {
