@@ -13,8 +13,11 @@ type Range struct{ Oldest, Newest int }
 // records and state that a program of format 2 cannot read. Format 4 allows payments whose rules a program of format 3 does not know,
 // and format 5 those whose rules a program of format 4 does not know. Format 6 allows corrections and receivables.
 // Format 7 allows undoing a return, and settling a difference with a customer. Format 8 allows named grants.
-// Format 9 allows several hooks, and agreements.
-func Known() Range { return Range{Oldest: 1, Newest: 9} }
+// Format 9 allows several hooks, and agreements. Format 10 allows strict flows, and the record of a refused start.
+func Known() Range { return Range{Oldest: 1, Newest: 10} }
+
+// StrictFlows is the format from which a deployed version can be strict. An earlier version may rely on nulls.
+const StrictFlows = 10
 
 // OldestWritten is the oldest data format at which this program executes commands. Older data is read, and raised before the first command.
 const OldestWritten = 9

@@ -115,7 +115,7 @@ func RaiseTooLarge(s *step.Step, job *state.Job) {
 func AddToBatch(s *step.Step, batch *record.JobBatch, key int64, job *record.Job) {
 	job.Worker, job.Timeout, job.Deadline = batch.Worker, batch.Timeout, s.After(batch.Timeout)
 	job.CustomHeaders = withSecretInputs(s, job)
-	job.CustomHeaders = withStrictHeader(s.View, job)
+	job.CustomHeaders = withStrictHeader(s, job)
 	batch.JobKeys = append(batch.JobKeys, key)
 	batch.Jobs = append(batch.Jobs, *job)
 }

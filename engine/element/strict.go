@@ -2,6 +2,7 @@ package element
 
 import (
 	"github.com/payhub/payhub/engine/feel"
+	"github.com/payhub/payhub/engine/internal/step"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/engine/state"
 )
@@ -23,6 +24,17 @@ func textOption(options feel.Context, name string) string {
 	return text
 }
 
+// strictRules returns the rules of the journal that makes a process instance strict; nil if there is none.
+func strictRules(s *step.Step, processInstance int64, d *state.Definition) *record.JournalRules {
+	if !d.MayBeStrict {
+		return nil
+	}
+	if journal := step.JournalOf(s, processInstance); journal != nil && journal.IsStrict(&d.Process) {
+		return journal.JournalRules
+	}
+	return nil
+}
+
 // eval evaluates an expression of the element. In a strict instance, an unknown name or a type error fails it instead of giving null.
 func (x *Execution) eval(e *feel.Expression, scope feel.Scope) (feel.Value, *Failure) {
 	if e.IsStatic() {
@@ -32,13 +44,20 @@ func (x *Execution) eval(e *feel.Expression, scope feel.Scope) (feel.Value, *Fai
 		x.Env.Strict = true
 		x.Env.Numeral, x.Env.OnlyNullable = textOption(options, record.StrictAmount), textOption(options, record.StrictProcess)
 		defer func() { x.Env.Strict, x.Env.Numeral, x.Env.OnlyNullable = false, "", "" }()
+	} else if rules := strictRules(x.Step, x.Value.ProcessInstanceKey, x.Definition); rules != nil {
+		x.Env.Strict, x.Env.IsOptional = true, rules.IsOptional
+		defer func() { x.Env.Strict, x.Env.IsOptional = false, nil }()
 	}
 	return eval(x.Step, e, scope)
 }
 
 // withStrictHeader returns the headers of a job that is being activated. They are unchanged unless its process instance is strict.
-func withStrictHeader(view *state.View, job *record.Job) record.Document {
-	if _, strict := strictOptions(view, job.ProcessInstanceKey); !strict {
+func withStrictHeader(s *step.Step, job *record.Job) record.Document {
+	_, strict := strictOptions(s.View, job.ProcessInstanceKey)
+	if !strict && len(job.CustomHeaders) > 0 { // Money tasks have no headers to evaluate.
+		strict = strictRules(s, job.ProcessInstanceKey, s.View.Definition(job.ProcessDefinitionKey)) != nil
+	}
+	if !strict {
 		return job.CustomHeaders
 	}
 	b := builderWith(job.CustomHeaders)

@@ -51,6 +51,8 @@ type Env struct {
 	Numeral string
 	// OnlyNullable, if set, is the only variable whose fields may be null. A strict evaluation ends at any other path that gives null.
 	OnlyNullable string
+	// IsOptional, if set, takes the place of OnlyNullable. An optional variable and its fields may be null, or missing.
+	IsOptional func(variable string) bool
 	// Observe, if set, gets each warning with the text of its expression. It must not evaluate with this Env.
 	Observe func(source string, w Warning)
 

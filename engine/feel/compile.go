@@ -170,7 +170,9 @@ func (c *compiler) name(name string) node {
 		return c.lookup(name, func(*machine) Value { return f })
 	}
 	return c.lookup(name, func(m *machine) Value {
-		m.warn(NoVariableFound, "No variable found with name '#'", name)
+		if !isOptional(m, name) {
+			m.warn(NoVariableFound, "No variable found with name '#'", name)
+		}
 		return Value{x: missing}
 	})
 }

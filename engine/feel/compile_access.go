@@ -4,9 +4,14 @@ func compilePath(c *compiler, e *path) node {
 	c.noteRead(e)
 	of, key := c.compile(e.of), e.key
 	dmn := c.profile == DMN
-	root := rootOf(e)
+	root, source := rootOf(e), sourceOf(e)
 	return func(m *machine) Value {
-		v := memberOf(m, of(m), key, dmn)
+		holder := of(m)
+		if isOptional(m, source) {
+			m.strict = false
+			defer func() { m.strict = true }()
+		}
+		v := memberOf(m, holder, key, dmn)
 		if m.strict && v.kind == KindNull {
 			checkNullField(m, root, key)
 		}
@@ -23,6 +28,17 @@ func rootOf(e expr) string {
 		return e.name
 	}
 	return ""
+}
+
+// sourceOf is rootOf, and also looks through filters.
+func sourceOf(e expr) string {
+	switch e := e.(type) {
+	case *path:
+		return sourceOf(e.of)
+	case *filter:
+		return sourceOf(e.of)
+	}
+	return rootOf(e)
 }
 
 // memberOf reads a key of a context, of every item of a list, or a property of a temporal value.
@@ -193,9 +209,12 @@ func compileFilter(c *compiler, e *filter) node {
 	slot := c.pushItem()
 	condition, steps := c.weigh(e.condition)
 	c.release(layers, slots)
-	scalars := c.profile == DMN
+	scalars, source := c.profile == DMN, sourceOf(e)
 	return func(m *machine) Value {
 		v := of(m)
+		if v.kind == KindNull && isOptional(m, source) {
+			return Null
+		}
 		if v.kind != KindList {
 			if !scalars || v.kind == KindNull {
 				return m.warn(InvalidType, "Expected list but found '%'", "", v)

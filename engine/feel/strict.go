@@ -70,9 +70,13 @@ func checkSearch(m *machine, items []Value, wanted Value) {
 
 // checkNullField ends a strict evaluation at a path that gives null, unless [Env.OnlyNullable] allows that.
 func checkNullField(m *machine, root, key string) {
-	if m.env.OnlyNullable != "" && root != m.env.OnlyNullable {
+	if m.env.IsOptional != nil || m.env.OnlyNullable != "" && root != m.env.OnlyNullable {
 		failStrict(m, "the field '%s' is null: read it with get value() if it is optional", key)
 	}
+}
+
+func isOptional(m *machine, variable string) bool {
+	return m.strict && m.env.IsOptional != nil && m.env.IsOptional(variable)
 }
 
 func isNumeral(m *machine, v Value) bool {

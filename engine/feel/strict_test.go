@@ -56,3 +56,23 @@ func TestStrictEvaluation(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyAnOptionalVariableMayLackWhatIsRead(t *testing.T) {
+	env := &feel.Env{Strict: true, IsOptional: func(variable string) bool { return variable == "extras" }}
+	for expression, isAllowed := range map[string]bool{
+		`extras.a.b`:                 true,
+		`extras[key = "a"][1].value`: true,
+		`for extras in [[{key: "b"}]] return extras[key = "a"][1].value`: true,
+		`{rows: [{key: "b"}], r: rows[key = "a"][1].value}.r`:            false,
+		`{row: {a: null}, r: row.a}.r`:                                   false,
+		`other.a`:                                                        false,
+	} {
+		program, err := feel.Parse(expression, feel.Camunda)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, err := program.Eval(env, nil); (err == nil) != isAllowed {
+			t.Errorf("%s gives the error %v", expression, err)
+		}
+	}
+}

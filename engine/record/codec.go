@@ -186,6 +186,13 @@ func (c *Codec) head(present bool) bool {
 	return present
 }
 
+// mark is a head without fields, whose presence is the value.
+func (c *Codec) mark(v *bool) {
+	if present := c.head(*v); c.decoding {
+		*v = present
+	}
+}
+
 // Tail reports whether optional fields follow at the end of a row: when encoding, present; when decoding, whether bytes are
 // left. A program that does not know the fields ignores them. Records in a batch cannot have a tail.
 func (c *Codec) Tail(present bool) bool {

@@ -47,6 +47,8 @@ type ProcessMetadata struct {
 	// stored, which data format 1 has no other field for.
 	IsDuplicate bool   `json:"duplicate"`
 	TenantID    string `json:"tenantId"`
+	// MayBeStrict is that of a new [Process].
+	MayBeStrict bool `json:"-"`
 }
 
 // ValueType implements Value.
@@ -68,6 +70,7 @@ func (v *Deployment) Fields(c *Codec) {
 		c.String(&r.ResourceName)
 	})
 	List(c, &v.ProcessesMetadata, func(p *ProcessMetadata, c *Codec) {
+		c.mark(&p.MayBeStrict)
 		c.String(&p.BpmnProcessID)
 		c.Int32(&p.Version)
 		c.Int(&p.ProcessDefinitionKey)

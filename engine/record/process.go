@@ -22,6 +22,8 @@ type Process struct {
 	TenantID             string `json:"tenantId"`
 	// OfFirstRelease tells the applier that the first release stored the definition (see state.Definition). It is not in the log.
 	OfFirstRelease bool `json:"-"`
+	// MayBeStrict is true for a version that was deployed on data format 10 or later. See [StrictJournal].
+	MayBeStrict bool `json:"-"`
 }
 
 // ValueType implements Value.
@@ -29,6 +31,7 @@ func (*Process) ValueType() ValueType { return ProcessValue }
 
 // Fields implements Value.
 func (v *Process) Fields(c *Codec) {
+	c.mark(&v.MayBeStrict)
 	c.String(&v.BpmnProcessID)
 	c.Int32(&v.Version)
 	c.String(&v.VersionTag)

@@ -1,7 +1,7 @@
 settings: init
 tenants:
   greenbank:
-    hooks: {payer: {screening: [{process: code-by-sms}]}}
+    hooks: {payer: {screening: [{process: code-by-sms, exempt: {refunds: true, starts: true}}]}}
 payment: {amount: 500.01 USD}
 mocks:
   send: {sent: "27710101999", response: {status: 200, body: {otp: "482913"}}}

@@ -1,7 +1,7 @@
 settings: init
 tenants:
   greenbank:
-    hooks: {payer: {screening: [{process: unusual-payments}]}}
+    hooks: {payer: {screening: [{process: unusual-payments, exempt: {refunds: true, starts: true}}]}}
     accounts:
       green-1: {balance: 2000 USD}
 payment: {amount: 10 USD}
@@ -44,4 +44,4 @@ cases:
     steps:
       - respond: {review: {complete: {approved: true}}}
       - refund: {}
-    expect: {payments: [COMMITTED, COMMITTED], visited: [exempt], balances: {green-1: 2000}}
+    expect: {payments: [COMMITTED, COMMITTED], balances: {green-1: 2000}}

@@ -7,4 +7,7 @@ const (
 	ActionWriteOff          ActionKind = "write-off"          // the tenant bears what is owed
 )
 
-var correctionActions = []ActionKind{ActionCorrect, ActionRecoverReceivable, ActionWriteOff}
+// ActionPayAgain repeats a failed payment that a flow, a hook or an agreement has started.
+const ActionPayAgain ActionKind = "pay-again"
+
+var correctionActions = []ActionKind{ActionCorrect, ActionRecoverReceivable, ActionWriteOff, ActionPayAgain}

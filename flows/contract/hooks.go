@@ -113,7 +113,12 @@ type HookCall struct {
 	// FeeIDs are those of the fees that the hook may read. Without OnlyFeeIDs, as an earlier release wrote it, it may also read the defaults.
 	FeeIDs     []string `json:"feeIds,omitempty"`
 	OnlyFeeIDs bool     `json:"onlyFeeIds,omitempty"`
+	// Exempt is applied when the hooks are bound, so no payment stores it.
+	Exempt Exemptions `json:"-"`
 }
+
+// Exemptions are the kinds of payments that a screening hook does not see.
+type Exemptions struct{ Batches, Agreements, Starts, Refunds bool }
 
 // IsCheck reports whether a payment has to pass the hook before money moves.
 func (c HookCall) IsCheck() bool { return c.Hook == HookScreening || c.Hook == HookFees }

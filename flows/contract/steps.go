@@ -81,6 +81,12 @@ type PreparedParty struct {
 	AccountAttributes *map[string]string `json:"accountAttributes,omitempty"`
 }
 
+// VarFailJob has the key of a job whose malformed request staff end as a failure. FailJobHint is in the message of such an incident.
+const (
+	VarFailJob  = "payhubFailJob"
+	FailJobHint = "Correct the model, or let the task fail by resolving this incident with the variables"
+)
+
 // FeeRequest adds a fee. The hub rounds Amount by the tenant's rule, and adds no leg for zero.
 type FeeRequest struct {
 	Amount  json.Number `json:"amount" doc:"the fee in the bearer's currency, such as number(amount.amount) * 0.01"`
@@ -88,6 +94,7 @@ type FeeRequest struct {
 	Account string      `json:"account,omitempty" doc:"where it is credited; the tenant's fee account by default"`
 	Tenant  string      `json:"tenant,omitempty" doc:"whose account that is; the payment's tenant by default"`
 	ID      string      `json:"id,omitempty" doc:"the id of the leg, fee by default; each fee of a payment needs its own"`
+	Refunds bool        `json:"refunds,omitempty" doc:"=true to charge a refund too"`
 }
 
 // SplitRequest takes Amount from the payee's credit and pays it to Party or Account.

@@ -213,6 +213,7 @@ var HTTPRules = map[string]Rule{
 	"POST /api/v1/transfers/{id}/correct":   byTenant(Money),
 	"POST /api/v1/transfers/{id}/recover":   byTenant(Money),
 	"POST /api/v1/transfers/{id}/write-off": byTenant(Money),
+	"POST /api/v1/transfers/{id}/pay-again": byTenant(Money),
 
 	// Drafts and retries of batches.
 	"POST /batchtransactions/{id}/retry":         byTenant(Pay),

@@ -178,7 +178,12 @@ func (t *transaction) elements(c *Changes) {
 // definitions writes process definitions. Every partition is told of each; the one that gave the key writes it.
 func (t *transaction) definitions(c *Changes) {
 	for _, d := range c.Definitions {
-		t.exec(`INSERT INTO definitions (key, process_id, name, version, version_tag, resource_name, deployed_at, xml) VALUES (?, ?, ?, ?, ?, ?, ?, ?)
-			ON CONFLICT (key) DO NOTHING`, d.Key, d.ProcessID, d.Name, d.Version, d.VersionTag, d.ResourceName, d.DeployedAt, d.XML)
+		mayBeStrict := 0
+		if d.MayBeStrict {
+			mayBeStrict = 1
+		}
+		t.exec(`INSERT INTO definitions (key, process_id, name, version, version_tag, resource_name, deployed_at, xml, may_be_strict)
+			VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?) ON CONFLICT (key) DO NOTHING`,
+			d.Key, d.ProcessID, d.Name, d.Version, d.VersionTag, d.ResourceName, d.DeployedAt, d.XML, mayBeStrict)
 	}
 }

@@ -19,7 +19,7 @@ type DefinitionFilter struct {
 const isLatestDefinition = "version = (SELECT max(newer.version) FROM definitions AS newer WHERE newer.process_id = definitions.process_id AND newer.deleted_at = 0)"
 
 var definitionList = listing[Definition]{
-	columns: `key, process_id, name, version, version_tag, resource_name, deployed_at, deleted_at,
+	columns: `key, process_id, name, version, version_tag, resource_name, deployed_at, deleted_at, may_be_strict,
 	(SELECT count(*) FROM instances WHERE state = 0 AND definition_key = definitions.key),
 	(SELECT count(DISTINCT instance_key) FROM incidents WHERE resolved_at = 0 AND definition_key = definitions.key)`,
 	table: "(SELECT * FROM definitions WHERE deleted_at = 0) AS definitions", key: "key",
@@ -29,7 +29,7 @@ var definitionList = listing[Definition]{
 	first: "processDefinitionKey",
 	scan: func(r row, d *Definition) error {
 		return r.Scan(&d.Key, &d.ProcessID, &d.Name, &d.Version, &d.VersionTag, &d.ResourceName, &d.DeployedAt, &d.DeletedAt,
-			&d.Active, &d.Incidents)
+			&d.MayBeStrict, &d.Active, &d.Incidents)
 	},
 }
 

@@ -194,6 +194,8 @@ type Definition struct {
 	Incidents int64 `json:"incidents"`
 	// XML is its model; of one definition only, not in lists.
 	XML string `json:"xml,omitempty"`
+	// MayBeStrict is that of [record.Process].
+	MayBeStrict bool `json:"-"`
 	// DeletedAt is 0 unless the definition was deleted.
 	DeletedAt int64 `json:"-"`
 }

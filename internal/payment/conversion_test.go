@@ -21,7 +21,7 @@ func TestOnlyAPayersFeeOnItsCostChangesAConversion(t *testing.T) {
 		want string
 	}{
 		{"a fee at the bound", euros(90_00), tariff("1.80", "EUR", ""), "91.80 EUR"},
-		{"a fee above the bound", euros(90_00), tariff("1.81", "EUR", ""), "allow 1.80 EUR"},
+		{"a fee above the bound", euros(90_00), tariff("1.81", "EUR", ""), "fees of 1.81 EUR are too high"},
 		{"a fee on the amount", euros(90_00), tariff("1", "USD", ""), "must bear the fee"},
 		{"a fee for the payee", euros(90_00), tariff("1", "EUR", "PAYEE"), "must bear the fee"},
 		{"a fee task", euros(90_00), scriptEntries["fee"], "only from a hook"},

@@ -12,6 +12,13 @@ import (
 // DecodeRequest reads a money task's input request. It rejects unknown fields, because a misspelt "bearer" would charge the wrong party.
 // Its error names the field in the terms of a model.
 func DecodeRequest(request []byte, into any) error {
+	if err := decodeRequest(request, into); err != nil {
+		return malformedError{err}
+	}
+	return nil
+}
+
+func decodeRequest(request []byte, into any) error {
 	if len(request) == 0 {
 		return errors.New("the task has no input variable request")
 	}

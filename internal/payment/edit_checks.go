@@ -63,7 +63,7 @@ func (in editInput) checkNulls() error {
 	delete(fields, "party")
 	for _, name := range slices.Sorted(maps.Keys(fields)) {
 		if fields[name] == nil {
-			return fmt.Errorf(`request.%s is null: check its expression, or give "" for the default`, name)
+			return malformedError{fmt.Errorf(`request.%s is null: check its expression, or give "" for the default`, name)}
 		}
 	}
 	return nil
@@ -100,16 +100,18 @@ func checkFees(p *Payment) error {
 		}
 	}
 	if total.Minor > bound.Minor {
-		return feesError{total: total, bound: bound}
+		if p.Terms.Ruleset().Refusals {
+			return FeesAboveBound(total)
+		}
+		// This text may be in the status of a stored payment.
+		return fmt.Errorf("the fees would be %s, and the tenant's fees.maxPercent and fees.maxFlat allow %s", total, bound)
 	}
 	return nil
 }
 
-// feesError means that the fees exceed their bound. Its text may be in the status of a stored payment.
-type feesError struct{ total, bound money.Amount }
-
-func (e feesError) Error() string {
-	return fmt.Sprintf("the fees would be %s, and the tenant's fees.maxPercent and fees.maxFlat allow %s", e.total, e.bound)
+// FeesAboveBound is the error of fees that exceed their tenant's bound. Customers read it, so it shows no setting.
+func FeesAboveBound(fees money.Amount) error {
+	return fmt.Errorf("fees of %s are too high for this amount", fees)
 }
 
 // beforeExchange returns a fee in the payer's currency, at the rate of the payment's exchange.

@@ -86,6 +86,9 @@ func (p *Payment) open(e Entry) (err error) {
 	p.Legs = legs
 	pinPayer(p)
 	pinPayee(p)
+	if start := p.Terms.Start; start != nil && start.Refusal.Code != "" && p.Terms.Ruleset().Refusals {
+		p.Failure = new(start.Refusal)
+	}
 	if p.Terms.Received != "" {
 		received := p.propose(p.Leg(PayerLeg), Collect, nil)
 		received.State, received.ProviderReference, received.Since = Done, p.Terms.Received, e.At

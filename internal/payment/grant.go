@@ -200,25 +200,8 @@ func CheckGrantBounds(p *Payment, wanted Granted, most money.Amount) *Rejection 
 
 // GrantedTerms returns the terms of the payment that makes a start under a named grant, from one recorded account to another.
 func GrantedTerms(parent *Payment, start Start, from, to Leg) Terms {
-	granted := start.Granted
 	start.Awaited = parent.History.First == "" && !IsUnattended(parent)
-	from.ID, from.Side, from.Role, from.Amount = PayerLeg, Debit, RolePayer, granted.Amount
-	to.ID, to.Side, to.Role, to.Amount = PayeeLeg, Credit, RolePayee, granted.Amount
-	return Terms{
-		TransactionID: granted.TransactionID, CorrelationID: granted.TransactionID, Tenant: from.Tenant, PayeeTenant: to.Tenant,
-		Payer: from.Party, Payee: to.Party, Amount: Wire(granted.Amount), Legs: []Leg{from, to},
-		Controls:    Controls{Start: &start, Parent: AsParent(parent)},
-		Instruction: Instruction{Kind: KindTransfer, Labels: Labels{Reference: start.Name}},
-	}
-}
-
-// LacksFunding reports whether a granted payment may have failed because the account that the settings name could not pay it. The
-// rejection of a transfer counts, because it does not say which of its two accounts is missing or blocked.
-func LacksFunding(p *Payment) bool {
-	status := p.Status()
-	if !p.Terms.Granted().IsFixed || status.State != contract.Aborted {
-		return false
-	}
-	isRejectedTransfer := func(o *Operation) bool { return o.Kind == Transfer && o.failed() }
-	return status.Step == contract.VarHold || status.Step == contract.VarPayerLookup || slices.ContainsFunc(p.Operations, isRejectedTransfer)
+	t := termsBetween(start.Granted.TransactionID, start, from, to, start.Granted.Amount)
+	t.Parent = AsParent(parent)
+	return t
 }

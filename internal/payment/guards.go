@@ -1,11 +1,15 @@
 package payment
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/payhub/payhub/flows/contract"
+)
 
 // A payment meets the same guards, however it was ordered. Intake records the facts of an order in the terms, and this file has every
 // rule that turns those facts into an exemption or a priority. No entrance, hook or flow decides that for itself.
 
-// Guard is a check from which some payments are exempt. No payment is exempt from screening.
+// Guard is a check from which some payments are exempt. Only its tenant's settings exempt a payment from screening.
 type Guard int
 
 // The guards.
@@ -53,6 +57,23 @@ func (t *Terms) Meets(g Guard) bool {
 	}
 	return true
 }
+
+// IsExemptBy reports whether the exemptions that a tenant has declared for a screening hook cover a payment. A payment is of at most one
+// of those kinds, and of none if its customer has ordered it alone.
+func (t *Terms) IsExemptBy(declared contract.Exemptions) bool {
+	switch {
+	case t.Refund != nil || t.IsRefund():
+		return declared.Refunds
+	case t.IsHoldersOrder():
+		return declared.Agreements
+	case t.Start != nil:
+		return declared.Starts
+	}
+	return t.BatchID != "" && declared.Batches
+}
+
+// IsHoldersOrder reports whether an agreement pays from the account of its holder, who has ordered that by opening it.
+func (t *Terms) IsHoldersOrder() bool { return t.Agreed().ID != "" && t.Agreed().Holder == t.Payer.ID }
 
 // IsUnattended reports whether no caller stands by for a payment's result. Such a payment outlasts an outage, and yields to live ones.
 func IsUnattended(p *Payment) bool {

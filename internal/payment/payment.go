@@ -140,6 +140,8 @@ type Rejection struct {
 	ByHook bool `json:"byHook,omitempty"`
 	// Period names the limit of the payer that the payment would exceed: hour, day, week or month.
 	Period string `json:"period,omitempty"`
+	// Malformed is true if the task's request is a mistake of its model. That is an incident first, and no journal stores it.
+	Malformed bool `json:"-"`
 }
 
 // Leg finds a leg by its id, also a dropped one; nil if there is none.

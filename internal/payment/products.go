@@ -53,7 +53,7 @@ func CheckScope(t Terms, process string) (found Scope, _ error) {
 	case found.IsHook():
 		return found, nil
 	case t.Hooks && len(t.Products) == 0:
-		return Scope{}, fmt.Errorf("the payment was accepted before data format %d, so only its own flow may count it", CurrentFormat)
+		return Scope{}, errors.New("the payment was accepted before data format 9, so only its own flow may count it")
 	}
 	return Scope{}, fmt.Errorf("the process %s is neither the payment's own flow nor one of its hooks", process)
 }

@@ -158,3 +158,13 @@ func TestPartialRefundsAddUpToEachLegExactly(t *testing.T) {
 		}
 	}
 }
+
+func TestAFeeTaskChargesASchemesRefundOnlyIfItSaysSo(t *testing.T) {
+	asRefund := func(t *Terms) { t.Rules, t.Evidence.RefundedTransfer = CurrentRules, "earlier" }
+	for fields, legs := range map[string]int{"": 2, `,"refunds":false`: 2, `,"refunds":true`: 3} {
+		fee := legEdit{contract.StepFee, `{"amount":1,"account":"fees"` + fields + `}`}
+		if p := paidHundred(t, asRefund, fee); len(p.Legs) != legs {
+			t.Errorf("%s gives the legs %+v", fee.request, p.Legs)
+		}
+	}
+}

@@ -22,7 +22,7 @@ func Rules() record.JournalRules {
 	return record.JournalRules{
 		JobVariables: []string{contract.VarRequest, "loopCounter"},
 		Watched:      []string{VarErrorCode, VarErrorMessage},
-		Protected:    protected,
+		Protected:    append(protected, StrictRules()...),
 		Constant:     constants,
 		Steps: record.StepRules{
 			JobTypePrefix: contract.StepPrefix,
@@ -34,4 +34,15 @@ func Rules() record.JournalRules {
 			},
 		},
 	}
+}
+
+// StrictRules are the entries of a journal's rules that make a flow or an agreement strict. The hub leaves out those of its own
+// variables and fields that are empty, so they are optional.
+func StrictRules() []string {
+	return []string{record.StrictJournal, record.Lenient(contract.PaymentHooks), record.Optional(
+		contract.VarPayeeTenant, contract.VarPayer, contract.VarPayee, contract.VarRefundOf, contract.VarPaymentHooks, contract.VarPrepared,
+		contract.VarPaymentOutcome, contract.VarStartedPayment, contract.VarBalance, contract.VarHolder, contract.VarCounterparty,
+		VarErrorCode, VarErrorMessage, "repeatOf", "clientCorrelationId", "channelRequest", "note", "clientRefId", "customData",
+		"initiator", "initiatorType", "scenario", "batchId", "batchRow", "traceparent", "tracestate",
+	)}
 }

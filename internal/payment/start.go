@@ -1,6 +1,7 @@
 package payment
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -28,6 +29,46 @@ type Start struct {
 	Granted Granted `json:"granted,omitzero"`
 	// Agreed is set in place of Granted if an agreement has started the payment.
 	Agreed Agreed `json:"agreed,omitzero"`
+	// Refusal is set if the payment only records that its start was refused. It is ABORTED from its first entry.
+	Refusal Rejection `json:"refusal,omitzero"`
+	// Repeats is the id of the failed start that staff pay again by this payment.
+	Repeats string `json:"repeats,omitempty"`
+}
+
+// RefusalTerms returns those of the payment that records a refused start. The payee may have no place, so both legs are the payer's.
+func RefusalTerms(id string, start Start, payer Leg, payee contract.Party) Terms {
+	t := termsBetween(id, start, payer, payer, start.MaxDebit)
+	t.Payee = cmp.Or(payee, payer.Party)
+	return t
+}
+
+// termsBetween returns those of a started payment whose accounts are known, so that it needs no route.
+func termsBetween(id string, start Start, from, to Leg, amount money.Amount) Terms {
+	from.ID, from.Side, from.Role, from.Amount = PayerLeg, Debit, RolePayer, amount
+	to.ID, to.Side, to.Role, to.Amount = PayeeLeg, Credit, RolePayee, amount
+	return Terms{
+		TransactionID: id, CorrelationID: id, Tenant: from.Tenant, PayeeTenant: to.Tenant,
+		Payer: from.Party, Payee: to.Party, Amount: Wire(amount), Legs: []Leg{from, to},
+		Controls:    Controls{Start: &start},
+		Instruction: Instruction{Kind: KindTransfer, Labels: Labels{Reference: start.Name}},
+	}
+}
+
+// FailedStartNeedsStaff reports whether a started payment has failed for a cause that is not its customer's, so that it may still be
+// owed. A payment that passes a credit on is left to its parent, whose flow may have found another way.
+func FailedStartNeedsStaff(p *Payment) bool {
+	start := p.Terms.Start
+	if start == nil || p.History.Final != contract.Aborted {
+		return false
+	}
+	status, reportsItself := p.Status(), p.Terms.StartedBy() == "" || p.Terms.IsGranted()
+	if start.Refusal.Code != "" || start.Repeats != "" || status.Code == contract.CodeTimeout && reportsItself && !start.Awaited {
+		return true
+	}
+	// The rejection of a transfer does not say which of its two accounts is missing or blocked.
+	isRejectedTransfer := func(o *Operation) bool { return o.Kind == Transfer && o.failed() }
+	payerFailed := status.Step == contract.VarHold || status.Step == contract.VarPayerLookup
+	return start.Granted.IsFixed && (payerFailed || slices.ContainsFunc(p.Operations, isRejectedTransfer))
 }
 
 // Agreed is the agreement that has started a payment. It needs data format 9. Its accounts are under keys that exports mask.

@@ -16,12 +16,14 @@ const (
 	FourthRules RulesVersion = 3
 	// FifthRules are those of the payments that start on data format 8.
 	FifthRules RulesVersion = 4
+	// SixthRules are those of the payments that start on data format 9.
+	SixthRules RulesVersion = 5
 	// CurrentRules are those of the payments that start on [CurrentFormat].
-	CurrentRules RulesVersion = 5
+	CurrentRules RulesVersion = 6
 )
 
 // CurrentFormat is the newest data format. A hub stores nothing that the format before it cannot read, until the cluster writes this one.
-const CurrentFormat = 9
+const CurrentFormat = 10
 
 // Ruleset lists every difference between the versions. The zero value is [FirstRules].
 type Ruleset struct {
@@ -74,6 +76,9 @@ type Ruleset struct {
 	// Products lets the terms record [Checks.Products], and gives a hook's separate instance a subject. An executor of an earlier release
 	// would skip those fees and hooks, so it must not read such a payment.
 	Products bool
+	// Refusals heeds [Start.Refusal]. An executor of an earlier release would pay such a payment, so it must not read it.
+	// A fee task then also charges a refund only if its request says so.
+	Refusals bool
 }
 
 // restoreRules are the rules that matter only after a restore.
@@ -115,10 +120,13 @@ var rulesets = func() map[RulesVersion]Ruleset {
 	fifth := fourth
 	fifth.Grants, fifth.ThrottledPrompts = true, true
 
-	current := fifth
-	current.Products, current.NewOutcomeAfterDoubt = true, true
+	sixth := fifth
+	sixth.Products, sixth.NewOutcomeAfterDoubt = true, true
+	current := sixth
+	current.Refusals = true
 	return map[RulesVersion]Ruleset{
-		FirstRules: {}, SecondRules: second, ThirdRules: third, FourthRules: fourth, FifthRules: fifth, CurrentRules: current,
+		FirstRules: {}, SecondRules: second, ThirdRules: third, FourthRules: fourth, FifthRules: fifth, SixthRules: sixth,
+		CurrentRules: current,
 	}
 }()
 

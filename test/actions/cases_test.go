@@ -133,6 +133,9 @@ var table = []actionCase{
 	{name: "write-off", kind: contract.ActionWriteOff, rail: payingRail, prepare: func(s *scene) request {
 		return onPayment(s.receivable(), "write-off")
 	}},
+	{name: payAgain, kind: contract.ActionPayAgain, prepare: func(s *scene) request {
+		return onPayment(s.failedStart(), "pay-again")
+	}},
 	{name: "settle-message", kind: contract.ActionSettle, prepare: func(s *scene) request {
 		return withReason("/api/v1/inbox/" + s.unmatchedMessage() + "/dismiss")
 	}},

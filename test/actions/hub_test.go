@@ -128,7 +128,7 @@ func startHub(t *testing.T, cases []actionCase, fourEyes string) *hub {
 	}
 	const security = "--gateway.security."
 	h.flags = []string{
-		"--hub.tenants", "[{id: greenbank, rails: [" + strings.Join(rails, ", ") + "]}, bluebank]",
+		"--hub.tenants", "[{id: greenbank, rails: [" + strings.Join(rails, ", ") + "], " + grantsFor(cases) + "}, bluebank]",
 		"--operations.fourEyes", "[" + fourEyes + "]", "--backup.store", h.backups,
 		"--callbacks.url", hubtest.NewServer(t, http.NotFoundHandler()).URL, // It is only registered.
 		security + "mode", "oidc", security + "roles", roleSettings(), security + "apiKeys", h.keyFile,

@@ -60,6 +60,7 @@ var (
 	receivableCloses = goes("/api/v1/receivables", "{id}")
 	hubContinues     = goes("/api/v1/work/items", "recover")
 	creditLessItsFee = balances{"greenbank/green-shop": 650, "greenbank/green-fees": 50}
+	startWithItsFees = balances{"greenbank/zq-pay-again": -1350, "greenbank/green-shop": 1250, "greenbank/green-fees": 100}
 	payoutWithItsFee = balances{"greenbank/green-1": -1050, "greenbank/green-fees": 50}
 )
 
@@ -83,6 +84,7 @@ var outcomes = map[string]outcome{
 	"correct":            by("payment correct {id} --account green-1 --amount 4"),
 	"recover-receivable": by("payment recover {id} --account green-1", receivableCloses),
 	"write-off":          by("payment write-off {id}", receivableCloses),
+	payAgain:             by("payment pay-again {id}").inWords("with its fees", startWithItsFees),
 	"settle-message":     by("inbox dismiss {id}", goes("/api/v1/inbox?open=true", "{id}")),
 	"approve-batch":      by("batch approve {id}", goes("/api/v1/batches/held", "{id}")),
 	"approve-new-rows":   by("batch approve-new-rows {id}", goes("/api/v1/batches/held", "{id}")),

@@ -37,7 +37,7 @@ payerLimits:
   - {period: day, amount: "1000.00", currency: USD, attribute: tier, value: "2"}
 hooks:
   payer:
-    screening: [{process: manual-review}, {process: unusual-payments}]
+    screening: [{process: manual-review}, {process: unusual-payments, exempt: {refunds: true, starts: true}}]
     fees: {decision: fees-and-limits}
     committed: [{process: cashback}` + roundUpHook + `]
   payee:

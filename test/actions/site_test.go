@@ -69,7 +69,7 @@ func install(t *testing.T, cases []actionCase, database string) *hub {
 	time.Sleep(9 * time.Hour)                                                               // A payment near midnight may be on either day.
 	t.Cleanup(h.stopNode)
 	h.play("the installation", func(s *scene) {
-		s.initialise(greenbankSettings, "rails: ["+strings.Join(rails, ", ")+"]")
+		s.initialise(greenbankSettings, grantsFor(cases), "rails: ["+strings.Join(rails, ", ")+"]")
 		if cases[0].hub == sharedHub {
 			s.openCustomers()
 		} else {

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/http"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -172,6 +173,38 @@ func (s *scene) unconfirmedRefund() (payment, refund string) {
 	s.act(onPayment(s.awaitPayment(transfer, "IN_DOUBT"), "decide", `"decision":"rejected"`))
 	s.awaitPayment(transfer, "ABORTED")
 	return payment, refund
+}
+
+// payAgain is the name of a case, and of its agreement and grant.
+const payAgain = "pay-again"
+
+// grantsFor returns the grants of greenbank.
+func grantsFor(cases []actionCase) string {
+	if !slices.ContainsFunc(cases, func(c actionCase) bool { return c.name == payAgain }) {
+		return "grants: []"
+	}
+	return `grants: [{name: pay-again, process: pay-again, from: holder, to: counterparty, most: "20", ` +
+		`limit: {period: ever, count: 5, currency: USD}}]`
+}
+
+const oneStart = `<definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL" xmlns:z="http://camunda.org/schema/zeebe/1.0"
+targetNamespace="t"><process id="pay-again" isExecutable="true"><startEvent id="s"/><sequenceFlow id="f" sourceRef="s" targetRef="pay"/>
+<serviceTask id="pay"><extensionElements><z:taskDefinition type="payhub.payment.start"/><z:ioMapping>
+<z:input source='={name: "first", grant: "pay-again", amount: 13, maxFees: 1}' target="request"/></z:ioMapping></extensionElements>
+</serviceTask></process></definitions>`
+
+// failedStart returns the payment of an agreement whose holder has got its funds too late.
+func (s *scene) failedStart() string {
+	account, engine := s.account(), s.dial()
+	defer engine.Close()
+	_, err := engine.Deploy(s.Context(), sdk.Resource{Name: "pay-again.bpmn", Content: []byte(oneStart)})
+	s.must(err)
+	catchUp()
+	s.do(client, post("/v1/processes/pay-again/instances", `{"holder":{"type":"ALIAS","id":"zq-alias-pay-again"},`+
+		`"counterparty":{"type":"ACCOUNT_ID","id":"green-shop","institution":"greenbank"}}`))
+	failed := s.await("/api/v1/transfers?state=ABORTED&amount=13", `"ABORTED"`).field("items.0.transactionId")
+	s.act(withReason(account+"/fund", `"amount":{"amount":"50","currency":"USD"}`, `"reference":"DEPOSIT-1"`))
+	return failed
 }
 
 // draft returns a batch of one row that is held for an approval. Each case uses another amount, so that none is a duplicate.

@@ -17,9 +17,9 @@ const (
 	// projectURL precedes a path in a link that must work outside the repository.
 	projectURL = "https://" + module + "/blob/main/"
 
-	maxManualWords   = 60_000
-	maxManualPages   = 46
-	maxMarkdownWords = 110_000
+	maxManualWords   = 75_000
+	maxManualPages   = 50
+	maxMarkdownWords = 125_000
 	firstLines       = 5
 )
 

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/payhub/payhub/engine/bpmn"
+	"github.com/payhub/payhub/engine/dataformat"
 	"github.com/payhub/payhub/engine/element"
 	"github.com/payhub/payhub/engine/internal/step"
 	"github.com/payhub/payhub/engine/record"
@@ -46,6 +47,7 @@ func deploymentCreate(s *step.Step, command *record.Record) {
 	for i := range processes {
 		if m := &processes[i].metadata; !m.IsDuplicate {
 			m.ProcessDefinitionKey, m.Version = s.NextKey(), s.View.UnusedVersion(m.TenantID, m.BpmnProcessID, m.Version)
+			m.MayBeStrict = s.View.Format() >= dataformat.StrictFlows
 		}
 	}
 	numberResources(s, created)
@@ -197,6 +199,7 @@ func bring(s *step.Step, p *incoming, deployment int64) {
 		BpmnProcessID: p.metadata.BpmnProcessID, Version: p.metadata.Version, VersionTag: p.graph.VersionTag,
 		ProcessDefinitionKey: key, ResourceName: p.metadata.ResourceName, Checksum: p.metadata.Checksum,
 		Resource: p.resource, DeploymentKey: deployment, TenantID: p.metadata.TenantID, OfFirstRelease: p.ofFirstRelease,
+		MayBeStrict: p.metadata.MayBeStrict,
 	})
 	if before != nil && before.Version > p.metadata.Version {
 		return // an older version that comes late, to a partition that is new

@@ -35,7 +35,7 @@ func oldestDeployment(view *state.View, from int64) (mail *record.Deployment) {
 		}
 		mail.ProcessesMetadata = append(mail.ProcessesMetadata, record.ProcessMetadata{
 			BpmnProcessID: p.BpmnProcessID, Version: p.Version, ProcessDefinitionKey: p.ProcessDefinitionKey,
-			ResourceName: p.ResourceName, Checksum: p.Checksum, TenantID: p.TenantID, IsDuplicate: p.OfFirstRelease,
+			ResourceName: p.ResourceName, Checksum: p.Checksum, TenantID: p.TenantID, IsDuplicate: p.OfFirstRelease, MayBeStrict: p.MayBeStrict,
 		})
 		if !has(mail.Resources, &mail.ProcessesMetadata[len(mail.ProcessesMetadata)-1]) {
 			mail.Resources = append(mail.Resources, record.DeploymentResource{ResourceName: p.ResourceName, Resource: p.Resource})

@@ -1,7 +1,5 @@
 package money
 
-import "fmt"
-
 // FeeBound bounds the fees of a payment: they may reach Percent of its amount, or Flat if that is more.
 type FeeBound struct {
 	Percent int `json:"percent"`
@@ -17,9 +15,4 @@ func (b FeeBound) Of(amount Amount) Amount {
 		amount.Minor = max(amount.Minor, flat.Minor)
 	}
 	return amount
-}
-
-// FeeBoundHint names the line of a tenant's settings that allows a fee.
-func FeeBoundHint(fee Amount) string {
-	return fmt.Sprintf("if the fee is right, add fees: {maxFlat: {%s: %q}} to the tenant", fee.Currency, fee.Decimal())
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/execution/executor"
+	"github.com/payhub/payhub/hub/internal/execution/pace"
 	"github.com/payhub/payhub/hub/internal/execution/places"
 	"github.com/payhub/payhub/hub/internal/orders/returns"
 	"github.com/payhub/payhub/hub/internal/orders/safeguards"
@@ -48,6 +49,7 @@ func executorHandlers(h *Host) ([]sdk.Handler, error) {
 	debtors := &returns.Debtors{Read: h.archive.Debts, Now: h.now, Log: h.log}
 	e.Receivables = returns.Collector{Engine: h.Client, Refunds: h.refunds, Debtors: debtors}
 	e.Due, e.Submissions = dueSettings(h), h.submissions()
+	e.Pace = &executor.Pace{Pacer: pace.New(h.now), Engine: h.Client}
 	rules.Limit(e, limits)
 	safeguards.RequireLease(e, &h.lease)
 	e.Rails = func(at payment.Place) (rail.Rail, bool) {

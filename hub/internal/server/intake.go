@@ -1,15 +1,20 @@
 package server
 
 import (
+	"cmp"
+	"context"
 	"log/slog"
 
 	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
+	"github.com/payhub/payhub/hub/internal/execution/places"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/internal/records/deployed"
 	"github.com/payhub/payhub/hub/internal/rules/hooks"
 	"github.com/payhub/payhub/hub/internal/rules/lookup"
+	"github.com/payhub/payhub/internal/payment"
 )
 
 // openIntake opens the entrance of all payments, and serves the jobs of their hooks.
@@ -39,6 +44,16 @@ func openIntake(h *Host, tenants *tenant.Directory, models *deployed.Models) err
 	h.intake = &intake.Service{
 		Engine: h.starter, Tenants: tenants, Rails: rails, Directories: directories, Archive: h.archive, Now: h.now,
 		Log: slog.New(sdk.Masking(h.log.Handler(), "transactionId")),
+	}
+	h.intake.FindHolder = func(ctx context.Context, tenant string, party contract.Party) (payment.Holder, error) {
+		return intake.FindHolder(ctx, h.Client, tenant, party)
+	}
+	h.starter.Payee = func(ctx context.Context, tenant string, account ams.Party) (hooks.Customer, error) {
+		system, err := reachableSystem(h, tenant)
+		if system == nil {
+			return hooks.Customer{}, cmp.Or(err, places.ErrNoSystems)
+		}
+		return h.intake.CustomerAt(ctx, tenant, system, account), nil
 	}
 	wrapIntake(h)
 	h.workers.serve("hooks", hooks.Handlers(h.Client, h.now, listedAttributes(h)))

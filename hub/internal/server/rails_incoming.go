@@ -10,6 +10,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/execution/places"
 	"github.com/payhub/payhub/hub/internal/execution/receipts"
 	"github.com/payhub/payhub/hub/internal/orders/safeguards"
+	"github.com/payhub/payhub/hub/internal/rules/hooks"
 	"github.com/payhub/payhub/internal/payment/journal"
 	"github.com/payhub/payhub/internal/platform/periodic"
 	"github.com/payhub/payhub/internal/platform/retry"
@@ -59,6 +60,9 @@ func newValidator(h *Host) places.Validator {
 				return nil, places.ErrNoSystems
 			}
 			return reachableSystem(h, tenant)
+		},
+		Admits: func(ctx context.Context, on *places.Configured, in rail.Incoming, system ams.System, payee ams.Party) (bool, error) {
+			return h.intake.AdmitsIncoming(ctx, hooks.EvaluateAt(h.Client), on, in, h.intake.CustomerAt(ctx, on.Place.Tenant, system, payee))
 		},
 		TransactionID: func(ctx context.Context, on *places.Configured, in rail.Incoming) (string, error) {
 			key, err := receipts.Receipt{On: on, Reference: in.ProviderReference}.Key(ctx)

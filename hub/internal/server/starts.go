@@ -4,8 +4,10 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/hub/internal/execution/pace"
 	"github.com/payhub/payhub/hub/internal/orders/asks"
 	"github.com/payhub/payhub/hub/internal/orders/request"
+	"github.com/payhub/payhub/hub/internal/orders/safeguards"
 	"github.com/payhub/payhub/hub/internal/orders/starts"
 	"github.com/payhub/payhub/hub/internal/records/deployed"
 	"github.com/payhub/payhub/internal/platform/failure"
@@ -19,7 +21,8 @@ func serveStarts(h *Host, models *deployed.Models) error {
 	}
 	service := &starts.Service{
 		Client: h.Client, Orders: h.intake, Grants: grants, Models: models, Retention: h.Engine.Idempotency.Retention,
-		Counter: starts.NewCounter(h.Client), Screen: newScreener(h).Screen, Keeps: h.archive.Keeps,
+		Counter: starts.NewCounter(h.Client), Screen: newScreener(h).Screen, Keeps: h.archive.Keeps, Pacer: pace.New(h.now),
+		OpenException: safeguards.Service{Engine: h.Client}.OpenException,
 	}
 	if h.isMocked() { // A scenario's case has no store, and its starts must not fail where those of the hub would not.
 		kept := h.Operations.Retention

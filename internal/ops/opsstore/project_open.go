@@ -174,7 +174,7 @@ func (p projection) process(r *record.Record, v *record.Process) {
 	model := modelText(v.Resource)
 	p.Definitions = append(p.Definitions, ops.Definition{
 		Key: r.Key, ProcessID: v.BpmnProcessID, Name: processName(model, v.BpmnProcessID), Version: v.Version, VersionTag: v.VersionTag,
-		ResourceName: v.ResourceName, DeployedAt: r.Timestamp, XML: string(model),
+		ResourceName: v.ResourceName, DeployedAt: r.Timestamp, XML: string(model), MayBeStrict: v.MayBeStrict,
 	})
 }
 

@@ -61,7 +61,8 @@ func (s Subject) Open() *sdk.Journal {
 	rules := &enginepb.JournalRules{}
 	switch { // A notification decides nothing.
 	case s.Agreement != nil:
-		rules.Protected, rules.Constant = starts, []string{contract.VarHolder, contract.VarCounterparty, contract.VarAgreement}
+		rules.Protected = append(starts, payment.StrictRules()...)
+		rules.Constant = []string{contract.VarHolder, contract.VarCounterparty, contract.VarAgreement}
 	case s.Hook == contract.HookCommitted:
 		rules.Protected = append(tally, starts...)
 	case s.Hook == contract.HookScreening, s.Hook == contract.HookFees:

@@ -68,14 +68,14 @@ func (v Viewer) nextQuestion(p *payment.Payment) *NextAction {
 }
 
 // MayRespond reports whether a question is the viewer's. On the side that has ordered the payment, keys that share an account see
-// only their own orders.
+// only their own orders. No key has ordered the payment of an agreement, so each of its holder's keys may respond.
 func (v Viewer) MayRespond(p *payment.Payment, q payment.Question) bool {
 	isOnSide := v.Pays(p)
 	if q.Side == payment.RolePayee {
 		isOnSide = v.Receives(p)
 	}
 	sight := v.SightOf(p)
-	return isOnSide && sight.Visible && (sight.Order || q.Side != orderingSide(p))
+	return isOnSide && sight.Visible && (sight.Order || p.Terms.IsHoldersOrder() || q.Side != orderingSide(p))
 }
 
 // QuoteOf returns the quote of a payment whose legs were looked up.

@@ -18,6 +18,7 @@ const pageHead = `# Money tasks
 
 Generated from the tasks' definitions in the code. A money task is a service task that takes the next step of a payment.
 See the [rules and variables of a flow](../guides/operate/change-definitions.md), and [further payments](../guides/integrate/grants.md).
+A malformed request is an [incident](../guides/operate/change-definitions.md#a-mistake-is-an-incident), and no error.
 `
 
 func TestThePageDescribesEveryStep(t *testing.T) {
@@ -63,7 +64,7 @@ func TestTemplatesMapFieldsToTheRequestAndOfferNoResultMapping(t *testing.T) {
 		t.Fatalf("%d templates: %v", len(templates), err)
 	}
 	for step, want := range map[contract.Step]string{
-		contract.StepFee:      "request.amount! request.bearer request.account request.tenant request.id",
+		contract.StepFee:      "request.amount! request.bearer request.account request.tenant request.id request.refunds",
 		contract.StepExchange: "request.amount! request.currency! request.sourceAccount! request.targetAccount!",
 		contract.StepSplit: "request.amount! request.party.partyIdType request.party.partyIdentifier request.party.partySubIdOrType " +
 			"request.party.fspId request.account request.tenant request.id",

@@ -28,7 +28,7 @@ type task struct {
 }
 
 const (
-	invalidLeg = "`INVALID_LEG` if the request is not valid or money has already moved."
+	invalidLeg = "`INVALID_LEG` if the tenant's rules refuse it, or money has already moved."
 	placeCodes = "the code of the account system or rail, such as "
 )
 
@@ -96,7 +96,7 @@ func startTask() task {
 		request: schema.For[contract.PaymentStartRequest](), required: []string{"name", "amount"},
 		errors: "`NOT_ADMITTED` without a credit to pass on, or outside the rules of the grant; `LIMIT_EXCEEDED` if the leg or " +
 			"the grant has too little left; " +
-			"`CURRENCY_MISMATCH`; `INVALID_REQUEST`. No payment exists then. One that starts and fails is an outcome, and no error.",
+			"`INVALID_REQUEST` if no route fits. No money moves then. A payment that starts and fails is an outcome, and no error.",
 	}
 }
 
@@ -107,7 +107,7 @@ func repeatTask() task {
 			"sets `startedPayment` as a start does.",
 		request: schema.For[contract.PaymentRepeatRequest](), required: []string{"name"},
 		errors: "`NOT_ADMITTED` if an attempt has another outcome, the caller has cancelled, or the payment is itself a repeat; " +
-			"`LIMIT_EXCEEDED` beyond the tenant's `collectionRepeats` or the first amount; `INVALID_REQUEST`.",
+			"`LIMIT_EXCEEDED` beyond the tenant's `collectionRepeats` or the first amount.",
 	}
 }
 
@@ -116,7 +116,7 @@ func askTask() task {
 		step: contract.JobPaymentAsk, title: "Ask the caller",
 		text: "Shows a `nextAction` to one side of the payment, and waits for its response. It sets the variable `response`, which has the " +
 			"`name`, any `otp`, and `by`, the key or user that has responded. Give it a boundary timer.",
-		request: schema.For[contract.PaymentAskRequest](), required: []string{"name"}, errors: "`INVALID_REQUEST`.",
+		request: schema.For[contract.PaymentAskRequest](), required: []string{"name"}, errors: "none.",
 	}
 }
 
@@ -126,7 +126,7 @@ func balanceTask() task {
 		text: "Reads an account of the payer or the payee, after the task that looks up the parties. It sets the variable `balance`, " +
 			"which has what is `available`, the `currency` and the account's `attributes`.",
 		request: schema.For[contract.BalanceRequest](),
-		errors: "`NOT_ADMITTED` if the party has no such account at the task's tenant; `INVALID_REQUEST`; the code of the account system; " +
+		errors: "`NOT_ADMITTED` if the party has no such account at the task's tenant; the code of the account system; " +
 			"`TIMEOUT` if the payment expires during an outage.",
 	}
 }

@@ -113,6 +113,8 @@ func (r *run) started(ctx context.Context) (all []started) {
 			institution: cmp.Or(railOf(p.Payment, p.Leg(payment.PayeeLeg)), t.PayeeTenant),
 		}
 		switch {
+		case t.Start != nil && t.Start.Refusal.Code != "": // It only records a refusal, which the task has thrown.
+			continue
 		case t.Start != nil:
 			s.name = t.Start.Name
 		case t.IsRepeat(): // Its terms do not have the author's name.

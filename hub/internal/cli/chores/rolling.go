@@ -105,6 +105,7 @@ func (r *rolling) run(ctx context.Context) error {
 	if t.DataFormat < r.target.format {
 		r.printf("The cluster still writes data format %d, so you can roll back. To turn the new features on, run payhub cluster raise-format.",
 			t.DataFormat)
+		r.printf("payhub doctor names the flows and agreements that stay lenient until you deploy them again.")
 	}
 	return nil
 }

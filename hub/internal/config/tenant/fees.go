@@ -21,7 +21,7 @@ type Fees struct {
 	RefundableByLimitedKeys bool `koanf:"refundableByLimitedKeys"`
 	// MaxPercent rejects a payment whose fees exceed this share of its amount, from 1 to 100. 0 is 25.
 	MaxPercent int `koanf:"maxPercent"`
-	// MaxFlat maps currencies to a bound that applies where it is higher than that of maxPercent, e.g. USD: "5.00".
+	// MaxFlat maps currencies to a bound that applies where it is higher than that of maxPercent; 100 minor units by default.
 	MaxFlat map[string]string `koanf:"maxFlat"`
 }
 
@@ -29,7 +29,9 @@ const defaultMaxFeePercent = 25
 
 // Bound returns the bound of the fees of one payment in a currency.
 func (f Fees) Bound(currency string) money.FeeBound {
-	return money.FeeBound{Percent: cmp.Or(f.MaxPercent, defaultMaxFeePercent), Flat: f.MaxFlat[currency]}
+	// A hundred minor units are a usual flat fee in some currencies, and little money in any.
+	defaultFlat := money.Amount{Minor: 100, Currency: money.Currency(currency)}.Decimal()
+	return money.FeeBound{Percent: cmp.Or(f.MaxPercent, defaultMaxFeePercent), Flat: cmp.Or(f.MaxFlat[currency], defaultFlat)}
 }
 
 // FeeAccount is the account that the tenant's fees in a currency are credited to; empty if it has none.

@@ -42,6 +42,25 @@ type Binding struct {
 	Process string `koanf:"process"`
 	// Decision is the id of a DMN decision.
 	Decision string `koanf:"decision"`
+	// Exempt names the payments that one of the payer's screening hooks does not see.
+	Exempt Exemptions `koanf:"exempt"`
+}
+
+func (b Binding) call(hook string) contract.HookCall {
+	binding := contract.Binding{Process: b.Process, Decision: b.Decision}
+	return contract.HookCall{Hook: hook, Binding: binding, Exempt: contract.Exemptions(b.Exempt)}
+}
+
+// Exemptions are kinds of payments.
+type Exemptions struct {
+	// Batches are the rows of batches.
+	Batches bool `koanf:"batches"`
+	// Agreements are their payments from the holder. Set it if your app confirms an agreement at its opening.
+	Agreements bool `koanf:"agreements"`
+	// Starts are all other payments that a process starts, such as a cashback.
+	Starts bool `koanf:"starts"`
+	// Refunds include corrections, and assignments from suspense.
+	Refunds bool `koanf:"refunds"`
 }
 
 // FeesBinding names the process or the decision of a fees hook.
@@ -122,7 +141,7 @@ func (t Tenant) BoundHooks(role string) (bound []contract.HookCall) {
 		}
 	}
 	for _, entry := range h.Screening {
-		add(contract.HookCall{Hook: contract.HookScreening, Binding: contract.Binding(entry)})
+		add(entry.call(contract.HookScreening))
 	}
 	for _, entry := range h.Fees {
 		binding := contract.Binding{Process: entry.Process, Decision: entry.Decision}
@@ -131,10 +150,10 @@ func (t Tenant) BoundHooks(role string) (bound []contract.HookCall) {
 	}
 	charged = len(feeIDs)
 	for _, entry := range h.Committed {
-		add(contract.HookCall{Hook: contract.HookCommitted, Binding: contract.Binding(entry)})
+		add(entry.call(contract.HookCommitted))
 	}
 	for _, entry := range h.Notification {
-		add(contract.HookCall{Hook: contract.HookNotification, Binding: contract.Binding(entry)})
+		add(entry.call(contract.HookNotification))
 	}
 	return bound
 }
@@ -143,6 +162,8 @@ func (t Tenant) checkHooks() error {
 	switch {
 	case t.Hooks.Payee.FeeAccount != "":
 		return errors.New("hooks.payee.feeAccount is not supported: name the account in fees.accounts")
+	case slices.ContainsFunc(t.AllHooks(), hasMisplacedExemptions):
+		return errors.New("only an entry of hooks.payer.screening takes exempt")
 	case len(t.Hooks.Payee.Fees) > 1:
 		return errors.New("hooks.payee.fees has several entries, and takes one, because a scheme's quote promises one fee")
 	}
@@ -167,11 +188,16 @@ func (t Tenant) checkHooks() error {
 	return nil
 }
 
+func hasMisplacedExemptions(c contract.HookCall) bool {
+	return c.Exempt != contract.Exemptions{} && (c.Hook != contract.HookScreening || c.Role != contract.RolePayer)
+}
+
 func checkEntries(hook string, entries []Binding) error {
 	if len(entries) > maxHookEntries {
 		return fmt.Errorf("%s has %d entries, and takes at most %d", hook, len(entries), maxHookEntries)
 	}
 	for i, entry := range entries {
+		isSame := func(other Binding) bool { return other.call(hook).Binding == entry.call(hook).Binding }
 		switch {
 		case entry.Process != "" && entry.Decision != "":
 			return fmt.Errorf("%s names both a process and a decision: remove one", hook)
@@ -179,7 +205,7 @@ func checkEntries(hook string, entries []Binding) error {
 			return fmt.Errorf("%s must name a process, not a decision", hook)
 		case entry == Binding{} && len(entries) > 1: // A single empty entry leaves the hook unbound.
 			return fmt.Errorf("%s: entry %d names no process or decision", hook, i+1)
-		case hook != contract.HookFees && slices.Contains(entries[:i], entry):
+		case hook != contract.HookFees && slices.ContainsFunc(entries[:i], isSame):
 			return fmt.Errorf("%s names %q twice", hook, entry.Process+entry.Decision)
 		}
 	}

@@ -24,14 +24,13 @@ type Comparison struct {
 	client   *sdk.Client
 	states   exporters.States
 	log      *slog.Logger
-	recorded map[restored.Finding]bool
 	compared chan struct{}
 	release  func()
 	// hasOtherLog is the result of the last comparison.
 	hasOtherLog atomic.Bool
 }
 
-const otherLogWarning = "a store has records that the engine lacks, so the hub pays nothing unless that loss was accepted; " +
+const otherLogWarning = "a store has records that the engine lacks, so the hub pays nothing; " +
 	"run payhub doctor"
 
 // NewComparison returns a comparison that has not run.
@@ -41,7 +40,7 @@ func NewComparison(c *config.Loaded, states exporters.States, log *slog.Logger) 
 	if !MayHaveWitness(c) {
 		release()
 	}
-	return &Comparison{states: states, log: log, recorded: map[restored.Finding]bool{}, compared: compared, release: release}
+	return &Comparison{states: states, log: log, compared: compared, release: release}
 }
 
 // MayHaveWitness reports whether a store can show that the engine went back. Only a node with the engine knows that none can.
@@ -107,27 +106,23 @@ func haveCompared(exporters []enginenode.ExporterState, partitions int) bool {
 	return haveStarted
 }
 
-// record writes new findings to the log.
+// record stops the hub while there is a finding.
 func (c *Comparison) record(ctx context.Context, states enginenode.ExporterStates) error {
 	ctx, cancel := context.WithTimeout(ctx, ownStoresWait)
 	defer cancel()
 	findings := otherLogs(states)
 	c.hasOtherLog.Store(len(findings) > 0)
-	for _, found := range findings {
-		if c.recorded[found] {
-			continue
-		}
-		err := restored.Stop(ctx, c.client, found)
-		if register.IsUndeployed(err) { // Without the hub's flows nothing is paid, and their deployment records the stop first.
-			continue
-		}
-		if err != nil {
-			return err
-		}
-		c.recorded[found] = true
-		c.log.Error(otherLogWarning, "exporter", found.Exporter, "partition", found.Partition)
+	if len(findings) == 0 {
+		return nil
 	}
-	return nil
+	begun, err := restored.Stop(ctx, c.client, findings[0])
+	if register.IsUndeployed(err) { // Without the hub's flows nothing is paid, and their deployment records the stop first.
+		return nil
+	}
+	if begun && err == nil {
+		c.log.Error(otherLogWarning, "exporter", findings[0].Exporter, "partition", findings[0].Partition)
+	}
+	return err
 }
 
 func otherLogs(states enginenode.ExporterStates) (found []restored.Finding) {

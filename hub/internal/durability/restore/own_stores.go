@@ -61,11 +61,11 @@ func (s Stores) AwaitOwn(ctx context.Context) error {
 
 // stopBeforeDeployment deploys only the flow that records a stop, and returns once each node knows of that.
 func (s Stores) stopBeforeDeployment(ctx context.Context, found restored.Finding) error {
-	err := restored.Stop(ctx, s.Engine, found)
+	_, err := restored.Stop(ctx, s.Engine, found)
 	if register.IsUndeployed(err) {
 		f, _ := flows.Find(flows.PaymentRecord)
 		if _, err = s.Engine.Deploy(ctx, sdk.Resource{Name: flows.BuiltInFolder + f.File, Content: f.BPMN()}); err == nil {
-			err = restored.Stop(ctx, s.Engine, found)
+			_, err = restored.Stop(ctx, s.Engine, found)
 		}
 	}
 	if err != nil {

@@ -6,10 +6,37 @@ import (
 	"time"
 
 	"github.com/payhub/payhub/connectors/rail"
+	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/execution/pace"
 	"github.com/payhub/payhub/hub/internal/rules/payers"
 	"github.com/payhub/payhub/internal/payment"
+	"github.com/payhub/payhub/internal/payment/entry"
 )
+
+// Pace is a node's pacer, with the engine that shows when a payment has ended.
+type Pace struct {
+	*pace.Pacer
+	Engine *sdk.Client
+}
+
+// begin takes a slot until a payment ends, or returns how long the payment must wait for one.
+func (pc *Pace) begin(ctx context.Context, p *payment.Payment) (wait time.Duration) {
+	if pc == nil {
+		return 0
+	}
+	leave, wait := pc.Enter(p.Terms.Owner())
+	if leave != nil {
+		key := entry.KeyOf(p.Terms)
+		go func() { // The payment's later jobs may go to other nodes.
+			defer leave()
+			ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 2*pace.Hold)
+			defer cancel()
+			_, _ = pc.Engine.Await(ctx, key, pace.Hold) // An error only frees the slot early.
+		}()
+	}
+	return wait
+}
 
 // runDue waits for the date of a scheduled payment, and then reports the settings that it takes.
 func runDue(ctx context.Context, d *delivery) (Verdict, error) {
@@ -32,6 +59,9 @@ func runDue(ctx context.Context, d *delivery) (Verdict, error) {
 		if err := d.safeguards.Recovered(ctx, time.UnixMilli(p.History.AcceptedAt)); err != nil {
 			return retry(err)
 		}
+	}
+	if wait := d.Pace.begin(ctx, p); wait > 0 {
+		return d.wait(nil, wait, "the payment is due, and waits for its turn"), nil
 	}
 	due, err := d.Due(ctx, p)
 	if err != nil {
@@ -77,6 +107,9 @@ func bindPayer(ctx context.Context, d *delivery) (v Verdict, ends bool) {
 func awaitDue(ctx context.Context, d *delivery) Verdict {
 	p := d.payment
 	pause := payment.Age(d.Now, p.Terms.ExecuteAt)
+	if d.Pace != nil {
+		pause += d.Pace.Stagger(p.Terms.ExecuteAt)
+	}
 	if payee := *p.Leg(payment.PayeeLeg); mayChangeHands(p, payee) && p.Failure == nil {
 		_, err := d.safeguards.BindParty(ctx, p, payee.ID, func() (payers.Binding, error) { return lookUpHolder(ctx, d, payee) })
 		if err != nil {

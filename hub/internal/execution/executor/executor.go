@@ -44,6 +44,8 @@ type Executor struct {
 	Screen Screen
 	// Due returns the settings that a scheduled payment takes now.
 	Due func(ctx context.Context, p *payment.Payment) (payment.Due, error)
+	// Pace lets the payments that are due begin in turn. It may be nil.
+	Pace *Pace
 	// Limits counts a payment against the limits of its payer's account, once, or returns why it does not fit.
 	Limits     func(ctx context.Context, p *payment.Payment, payer payment.Spender) (*payment.Rejection, error)
 	BookReturn BookReturn

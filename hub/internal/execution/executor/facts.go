@@ -1,10 +1,8 @@
 package executor
 
 import (
-	"bytes"
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"strings"
@@ -59,7 +57,8 @@ func (e *Executor) factHandler(jobType string, read func(*factTask, context.Cont
 		case err != nil:
 			return sdk.Fatal[factOutput](err)
 		case v.Rejection != nil:
-			return sdk.Rejected[factOutput](string(v.Rejection.Code), v.Rejection.Reason)
+			incident := Malformed[factOutput](job.JobInfo, job.Variables.FailJob, v.Rejection)
+			return cmp.Or(incident, sdk.Rejected[factOutput](string(v.Rejection.Code), v.Rejection.Reason))
 		case v.Wait != nil:
 			return sdk.Pending(factOutput{}, v.Wait.For, v.Wait.Reason)
 		}
@@ -72,12 +71,7 @@ func (t *factTask) decodeRequest(into any) error {
 	if t.request == nil {
 		return nil
 	}
-	decoder := json.NewDecoder(bytes.NewReader(t.request))
-	decoder.DisallowUnknownFields()
-	if err := decoder.Decode(into); err != nil {
-		return fmt.Errorf("request: %w", err)
-	}
-	return nil
+	return payment.DecodeRequest(t.request, into)
 }
 
 // readTally raises an incident for an invalid request. A flow that caught an error would pay without the review that it has planned.
@@ -135,7 +129,7 @@ func (t *factTask) readBalance(ctx context.Context) (factOutput, Verdict, error)
 func (t *factTask) balanceAccount() (payment.Leg, *payment.Rejection, error) {
 	var r contract.BalanceRequest
 	if err := t.decodeRequest(&r); err != nil {
-		return payment.Leg{}, &payment.Rejection{Code: contract.CodeInvalidRequest, Reason: err.Error()}, nil
+		return payment.Leg{}, &payment.Rejection{Code: contract.CodeInvalidRequest, Reason: err.Error(), Malformed: true}, nil
 	}
 	end := cmp.Or(r.Of, t.scope.Side, payment.PayerLeg)
 	switch party, _, _ := strings.Cut(end, "."); {

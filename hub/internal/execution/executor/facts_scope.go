@@ -18,6 +18,7 @@ type factInput struct {
 	Journal Journal          `json:"payhubJournal"`
 	Origin  record.JobOrigin `json:"payhubOrigin"`
 	Request json.RawMessage  `json:"request"`
+	FailJob string           `json:"payhubFailJob"`
 }
 
 // factTask is the delivery of a task that reads a fact, with the proof of its tenant and side. Its payment is nil for a quote, and once the

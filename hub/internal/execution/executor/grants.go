@@ -10,23 +10,30 @@ import (
 
 const reasonCreditOnlyEnd = "the account's system takes only credits, so it has no balance, and a grant's money could not come back"
 
-// settleGrants does what the final state of a payment means for named grants. It is idempotent.
+// needsSettlement reports whether the final state of a payment may concern a named grant, or the staff.
+func needsSettlement(p *payment.Payment) bool {
+	return payment.ConcernsGrants(p) || payment.FailedStartNeedsStaff(p)
+}
+
+// settleGrants does what the final state of a payment means for named grants, and reports a failed start. It is idempotent.
 //
 // It runs in the settlement, and only once the journal has that state. Of a refund and a granted payment that end at the same time, each
 // is therefore stored before it reads the other, and at least one of them sees both.
 func (d *delivery) settleGrants(ctx context.Context) error {
 	p := d.payment
-	if d.step != contract.StepSettle || p.History.Final == "" || !payment.ConcernsGrants(p) {
+	if d.step != contract.StepSettle || p.History.Final == "" {
 		return nil
 	}
-	if payment.LacksFunding(p) {
+	if payment.FailedStartNeedsStaff(p) {
 		status := p.Status()
-		reason := fmt.Sprintf("the grant %s could not pay %s from its account %s for the payment %s, with %s: %s. "+
-			"If that is still owed, pay it by a new payment", p.Terms.Granted().Grant, p.Terms.Granted().Amount, p.Terms.Payer.ID,
-			p.Terms.ParentID(), status.Code, status.Reason)
+		reason := fmt.Sprintf("the start %q could not pay %s %s from the account %s, with %s: %s",
+			p.Terms.Start.Name, p.Terms.Amount.Value, p.Terms.Amount.Currency, p.Terms.Payer.ID, status.Code, status.Reason)
 		if err := d.safeguards.OpenException(ctx, p, MessageStartFailed, reason); err != nil {
 			return err
 		}
+	}
+	if !payment.ConcernsGrants(p) {
+		return nil
 	}
 	return d.safeguards.TakeBack(ctx, p)
 }
@@ -35,7 +42,7 @@ func (d *delivery) settleGrants(ctx context.Context) error {
 // at the start of the delivery.
 func (d *delivery) leaveOpenForGrants(v *Verdict, seen contract.State) {
 	isSettlement := d.step == contract.StepSettle
-	if !payment.ConcernsGrants(d.payment) || isSettlement && d.payment.History.Final == seen {
+	if !needsSettlement(d.payment) || isSettlement && d.payment.History.Final == seen {
 		return
 	}
 	if v.Report != nil {

@@ -1,6 +1,7 @@
 package executor
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -39,7 +40,7 @@ func (e *Executor) Handlers() []sdk.Handler {
 				if job.ProcessInstanceKey != in.Journal.Owner {
 					out.Outcome = v.OutcomeForCaller(in.Outcome)
 				}
-				return outcome(v, out, err)
+				return cmp.Or(Malformed[Output](job.JobInfo, in.FailJob, v.Rejection), outcome(v, out, err))
 			},
 		}, options...))
 	}

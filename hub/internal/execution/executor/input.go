@@ -17,6 +17,7 @@ type input struct {
 	Journal Journal `json:"payhubJournal"`
 	// Outcome is the value that the flow's variable has so far.
 	Outcome json.RawMessage `json:"paymentOutcome"`
+	FailJob string          `json:"payhubFailJob"`
 	payment *payment.Payment
 }
 
@@ -32,6 +33,8 @@ func (in *input) UnmarshalJSON(text []byte) error {
 				in.Journal = r.journal()
 			case contract.VarPaymentOutcome:
 				in.Outcome = r.Value()
+			case contract.VarFailJob:
+				in.FailJob, _ = fastjson.String(r.Value()) // Any other value names no job.
 			}
 		}
 	})

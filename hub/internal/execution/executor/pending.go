@@ -70,7 +70,7 @@ func cancelAtRail(ctx context.Context, g gated, o *payment.Operation) {
 	}
 	d := g.delivery
 	if answer := sendCancellation(ctx, d, g.at, o); answer.State != rail.Done {
-		d.warn("a cancellation did not reach its rail", "reference", o.Reference, "reason", answer.Reason)
+		d.warn("a cancellation did not reach its rail", "reference", o.Reference)
 		d.delays.add(g.at, call, gate.Wait{Reason: answer.Reason})
 		slot.Leave(gate.NoEvidence, "")
 		return

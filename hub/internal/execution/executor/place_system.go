@@ -434,7 +434,8 @@ func failure[T any](s systemPlace, outcome ams.Outcome[T]) rail.Result {
 	if throttled && outcome.Kind() == ams.KindNotSent {
 		return rail.Result{State: rail.NotSent, Busy: true, Reason: "the account system's rate limit is reached"}
 	}
-	s.warn("an account system gave no valid response", "tenant", s.at.Tenant, "place", s.at.String(), "error", outcome.Err())
+	s.warn("an account system gave no valid response", "tenant", s.at.Tenant, "place", s.at.String(),
+		"error", amscall.WithCauseOf(outcome.Err(), outcome.Kind().String())) // The rest may be the system's own text.
 	if outcome.Kind() == ams.KindNotSent {
 		reason := amscall.WithCauseOf(outcome.Err(), "the account system cannot be reached")
 		return rail.Result{State: rail.NotSent, Scope: rail.ScopePlace, Reason: reason}

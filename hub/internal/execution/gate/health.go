@@ -200,7 +200,7 @@ func (g *Gate) observe(call Call, response Response, reason string) {
 			l.window = min(l.running+1, l.slots) // calls from before the outage may still hang
 		}
 	case down && !wasDown:
-		g.log.Warn("a place is down, and its payments wait", "error", reason)
+		g.log.Warn("a place is down, and its payments wait; payhub place list has the cause") // That may be a counterpart's text.
 		h.probedAt = now
 		select {
 		case g.fell <- struct{}{}:

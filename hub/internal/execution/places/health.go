@@ -76,7 +76,7 @@ func (c *Configured) ReadBalance(ctx context.Context) {
 		c.setBalance(available)
 	case rail.Pending, rail.None:
 	default:
-		c.Log.Warn("a rail's balance cannot be read", "reason", result.Reason)
+		c.Log.Warn("a rail's balance cannot be read", "state", result.State.String(), "code", result.Code)
 	}
 }
 

@@ -125,5 +125,5 @@ func (c *Configured) halt(ctx context.Context, reason string, sent time.Time) {
 	pause := Pause{Reason: reason, PayoutsOnly: true, At: c.Now()}
 	err = c.register().Append(ctx, register.Pin(), sdk.Append{Name: entryHalted, Variables: pause})
 	c.pause.Store(&cachedPause{pause: &pause, readAt: c.Now()})
-	c.Log.Warn("a rail's payouts are paused until an operator resumes it", "reason", reason, "error", err)
+	c.Log.Warn("a rail's payouts are paused until an operator resumes it; payhub rail list has the cause", "error", err)
 }

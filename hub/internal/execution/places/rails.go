@@ -116,7 +116,7 @@ func readCallback(ctx context.Context, c *Configured, op rail.Operation, r *http
 	}
 	result := reader.ReadCallback(ctx, op, r, body)
 	if result.State == rail.Unknown || result.State == rail.Mismatch {
-		c.Log.Warn("a rail's callback does not settle its operation", "reference", op.Reference, "reason", result.Reason)
+		c.Log.Warn("a rail's callback does not settle its operation", "reference", op.Reference, "code", result.Code)
 	}
 	return c.observe(ctx, op, result)
 }

@@ -33,6 +33,8 @@ type Validator struct {
 	Internal func(tenant, account string) bool
 	// System returns the reads of a tenant's account systems, or an error if this node cannot call them.
 	System func(tenant string) (ams.System, error)
+	// Admits reports whether the tenant's hooks would let the payment reach an account. It may be nil.
+	Admits func(ctx context.Context, on *Configured, in rail.Incoming, system ams.System, payee ams.Party) (bool, error)
 	// TransactionID returns the id that the payment will have once it is reported.
 	TransactionID func(ctx context.Context, on *Configured, in rail.Incoming) (string, error)
 }
@@ -77,6 +79,11 @@ func (v Validator) Validate(ctx context.Context, on *Configured, in rail.Incomin
 	holder, found := outcome.Value()
 	if !found {
 		return Validation{}, outcome.Err()
+	}
+	if v.Admits != nil {
+		if admits, err := v.Admits(ctx, on, in, system, holder); !admits { // The sender must not learn that it is on a list.
+			return Validation{Code: contract.CodePayeeRejected, Reason: "the payee's institution does not accept the payment"}, err
+		}
 	}
 	return Validation{Valid: true, Name: holder.Name}, nil
 }

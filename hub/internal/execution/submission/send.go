@@ -90,7 +90,7 @@ func (f *follower) conclude(ctx context.Context, s *state, result rail.Submissio
 	}
 	if state := result.Result.State; !result.Duplicate && (state == rail.NotSent || state == rail.Unknown) {
 		f.on.Gate.NoteError(result.Result.Reason)
-		f.on.Log.Warn("a submission has no receipt", "submission", s.id, "state", state.String(), "reason", result.Result.Reason)
+		f.on.Log.Warn("a submission has no receipt", "submission", s.id, "state", state.String(), "code", result.Result.Code)
 	}
 	recorded := ctx
 	if ctx.Err() != nil {

@@ -134,6 +134,9 @@ func (k kinds) paymentActions() []actionRoute {
 			leg(&r.LegOrder, p)
 		}),
 		post("/api/v1/transfers/{id}/write-off", k.payments.WriteOff().With, leg),
+		post("/api/v1/transfers/{id}/pay-again", k.payments.PayAgain().With, func(r *payments.FailedStart, p *pathValues) {
+			r.Payment = p.text("id")
+		}),
 	}
 }
 

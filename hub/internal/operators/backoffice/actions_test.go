@@ -263,6 +263,7 @@ func TestEveryEndpointAsksTheGate(t *testing.T) {
 		"POST /api/v1/transfers/{id}/correct":         backoffice.Money,
 		"POST /api/v1/transfers/{id}/recover":         backoffice.Money,
 		"POST /api/v1/transfers/{id}/write-off":       backoffice.Money,
+		"POST /api/v1/transfers/{id}/pay-again":       backoffice.Money,
 		"POST /api/v1/transfers/{id}/return":          backoffice.Money,
 
 		"POST /api/v1/submissions/{tenant}/{rail}/{id}/seal":     backoffice.Repair,

@@ -2311,6 +2311,28 @@ paths:
         "200": {$ref: "#/components/responses/AccountAction"}
         "202": {$ref: "#/components/responses/AccountAction"}
         default: {$ref: "#/components/responses/Problem"}
+  /api/v1/transfers/{id}/pay-again:
+    post:
+      operationId: payAgain
+      tags: [actions]
+      summary: "Pay a failed start again"
+      description: "It always needs an approval. It repeats an ABORTED payment that a flow, a hook or an agreement has started, once."
+      parameters:
+        - {name: id, in: path, required: true, schema: {type: string}}
+        - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/Preview"}
+        - {$ref: "#/components/parameters/Correlation"}
+        - {$ref: "#/components/parameters/Operator"}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {type: object, required: [reason], properties: {reason: {type: string}}}
+            example: {reason: the account system is back}
+      responses:
+        "200": {$ref: "#/components/responses/AccountAction"}
+        "202": {$ref: "#/components/responses/AccountAction"}
+        default: {$ref: "#/components/responses/Problem"}
   /api/v1/transfers/{id}/money:
     get:
       operationId: showWhereabouts
@@ -3415,7 +3437,7 @@ components:
       properties:
         target: {type: string, description: "a correlation key or a process instance key"}
         name: {type: string, description: "the expected message name, if it differs"}
-    Kind: {type: string, enum: [correct, recover-receivable, write-off, retry, resolve, cancel, set-variables, move, migrate, decide, refund, settle, approve-batch, assign, return, pause-rail, resume-rail, register-rail, seal-submission, decide-submission, upload-response, confirm-move, open-account, fund, block-account, unblock-account, set-attributes, resume-ledger, engine, apply-settings, assign-break, note-break, book, accept-statement, withdraw-statement, sign-day, approve-new-rows, recover, skip-recovery, disable-webhook, stop-key, issue-key, rotate-key, revoke-key]}
+    Kind: {type: string, enum: [correct, recover-receivable, write-off, pay-again, retry, resolve, cancel, set-variables, move, migrate, decide, refund, settle, approve-batch, assign, return, pause-rail, resume-rail, register-rail, seal-submission, decide-submission, upload-response, confirm-move, open-account, fund, block-account, unblock-account, set-attributes, resume-ledger, engine, apply-settings, assign-break, note-break, book, accept-statement, withdraw-statement, sign-day, approve-new-rows, recover, skip-recovery, disable-webhook, stop-key, issue-key, rotate-key, revoke-key]}
     Target:
       type: object
       additionalProperties: false

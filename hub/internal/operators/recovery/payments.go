@@ -14,6 +14,7 @@ import (
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/execution/places"
+	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/internal/orders/starts"
 	"github.com/payhub/payhub/hub/internal/records/archive"
 	"github.com/payhub/payhub/hub/internal/records/refund"
@@ -275,10 +276,32 @@ func (r *run) bindKeys(ctx context.Context, t ops.Transfer, instance int64) erro
 		return err
 	}
 	terms := t.Payment.Terms
+	if terms.Entrance == contract.EntranceChannel && terms.Kind != payment.KindRequest && !terms.IsRefund() {
+		if err := HoldCallersKey(ctx, r.engine, r.old, entry.KeyOf(terms), terms.CorrelationID); err != nil {
+			return err
+		}
+	}
 	if terms.PayerRail == "" || terms.Received != "" || instance == t.InstanceKey {
 		return nil
 	}
 	_, err := r.engine.BindShared(ctx, places.FormerAlias(terms.Owner(), t.InstanceKey), instance)
+	return err
+}
+
+// HoldCallersKey reserves a caller's key again for a payment whose channel has chosen its id. It does nothing if the id derives from
+// the key. The channel would otherwise pay a repeated request under a new id.
+func HoldCallersKey(ctx context.Context, engine *sdk.Client, old *ops.Store, paid sdk.OnceKey, callersKey string) error {
+	first := journal.TransactionID(paid.Tenant, paid.API, callersKey)
+	if callersKey == "" || first == paid.Key {
+		return nil
+	}
+	if use, err := archive.New(old, 0, time.Now).LatestUse(ctx, first); err != nil || use.ID != "" { // The key was reused after it expired.
+		return err
+	}
+	err := intake.HoldKey(ctx, engine, first, paid)
+	if errors.Is(err, sdk.ErrKeyReused) { // A payment has the key, which is all that a repeat needs.
+		return nil
+	}
 	return err
 }
 

@@ -35,6 +35,7 @@ const (
 	creditedTwice  = "rail.credited-twice"
 	collectedTwice = "payment.collected-twice"
 	succeededLate  = "payment.succeeded-late"
+	startFailed    = "payment.start-failed"
 )
 
 // ownExceptions are the messages that the hub itself puts into the queue, by name. Their key is the id of their payment.
@@ -43,7 +44,7 @@ var ownExceptions = map[string]func(*lineage.Lineage) bool{
 	contradicted:           isContradictionSettled,
 	succeededLate:          isReturned,
 	collectedTwice:         nil,
-	"payment.start-failed": nil,
+	startFailed:            nil, // Paying it again dismisses it.
 	"grant.not-taken-back": nil,
 	"batch.row-paid-twice": isReturned,
 	creditedTwice:          isTakenBack,
@@ -74,6 +75,8 @@ func exceptionItem(m ops.Inbound) Item {
 			first, err := beforeReturn(s, reportOf(m).ID)
 			return append(first, bookUnnamedReturn(m, s)...), err
 		}
+	case startFailed:
+		item.further = payAgainCandidates
 	case contradicted, creditedTwice:
 		item.further = func(s subject) ([]Candidate, error) { return append(relinkToHolder(s), neverMoved(s)...), nil }
 	}

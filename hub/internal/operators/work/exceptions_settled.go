@@ -41,14 +41,14 @@ func dismissSettled(ctx context.Context, d Dependencies) (failures error) {
 
 func dismissIfSettled(ctx context.Context, d Dependencies, m ops.Inbound) error {
 	isSettled := ownExceptions[m.Name]
-	if isSettled == nil {
+	if isSettled == nil && m.Name != startFailed {
 		return nil
 	}
 	s, err := findSubject(ctx, d.Store, paymentOf(m))
 	if s == nil || err != nil {
 		return err
 	}
-	if isSettled(s.Lineage) {
+	if m.Name == startFailed && wasPaidAgain(*s) || isSettled != nil && isSettled(s.Lineage) {
 		_, _, err = d.Exceptions.Decide(ctx, m.Key, contract.InboxDecision{
 			Action: contract.InboxDismiss, By: "payhub", Note: "its payment has been settled", ActionID: "settled-" + m.Key,
 		})

@@ -2,7 +2,9 @@ package work
 
 import (
 	"fmt"
+	"strings"
 
+	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/internal/ops"
 )
 
@@ -19,6 +21,11 @@ func incidentItem(i ops.Incident) Item {
 		Facts: Facts{Flow: i.ProcessID, Step: i.ElementID, Personal: Personal{Report: i.Error}},
 	}
 	item.propose(post("retry", "Retry it", nil, "/api/v1/incidents/{key}/resolve", item.key))
+	if strings.Contains(i.Error, contract.FailJobHint) { // A retry would get the same request.
+		body := Body{"variables": map[string]string{contract.VarFailJob: decimal(i.JobKey)}}
+		item.propose(post("fail", "Let the task fail", body, "/api/v1/incidents/{key}/resolve", item.key))
+		return item
+	}
 	item.favour("retry")
 	return item
 }

@@ -5,7 +5,6 @@
 package asks
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
@@ -35,6 +34,7 @@ const (
 type input struct {
 	Journal executor.Journal `json:"payhubJournal"`
 	Request json.RawMessage  `json:"request"`
+	FailJob string           `json:"payhubFailJob"`
 }
 
 type output struct {
@@ -51,7 +51,8 @@ func Handler(client *sdk.Client) sdk.Handler {
 		}
 		q, err := parse(job.Variables.Request)
 		if err != nil {
-			return sdk.Rejected[output](string(contract.CodeInvalidRequest), err.Error())
+			incident := executor.Malformed[output](job.JobInfo, job.Variables.FailJob, &payment.Rejection{Reason: err.Error(), Malformed: true})
+			return cmp.Or(incident, sdk.Rejected[output](string(contract.CodeInvalidRequest), err.Error()))
 		}
 		waitsFor := fmt.Sprintf("waiting for the %s's response to %s", q.Side, q.Name)
 		if payment.IsAsking(payment.Fold(journal.Entries), job.Key) {
@@ -65,13 +66,8 @@ func Handler(client *sdk.Client) sdk.Handler {
 
 func parse(text []byte) (payment.Question, error) {
 	var r contract.PaymentAskRequest
-	if len(text) == 0 {
-		return payment.Question{}, errors.New("the task has no input variable request")
-	}
-	decoder := json.NewDecoder(bytes.NewReader(text))
-	decoder.DisallowUnknownFields()
-	if err := decoder.Decode(&r); err != nil {
-		return payment.Question{}, fmt.Errorf("request: %w", err)
+	if err := payment.DecodeRequest(text, &r); err != nil {
+		return payment.Question{}, err
 	}
 	q := payment.Question{
 		Name: r.Name, Type: cmp.Or(payment.QuestionType(r.Type), payment.AskConfirm), Side: cmp.Or(payment.Role(r.Side), payment.RolePayer),

@@ -48,9 +48,9 @@ func (s *Service) SubmitForFlow(ctx context.Context, o FlowOrder) error {
 	return err
 }
 
-// SubmitGranted starts a payment under a named grant. It has its accounts already, so it gets no route, and it runs the built-in flow.
+// SubmitBetweenAccounts starts a flow's payment that has its accounts already, so it gets no route, and it runs the built-in flow.
 // Of the envelope it uses the creator, the content and the trace. reserve is called right before the payment starts.
-func (s *Service) SubmitGranted(ctx context.Context, e Envelope, terms payment.Terms, reserve func(context.Context) error) error {
+func (s *Service) SubmitBetweenAccounts(ctx context.Context, e Envelope, terms payment.Terms, reserve func(context.Context) error) error {
 	terms.CreatedBy, terms.Entrance = e.CreatedBy, contract.EntranceFlow
 	variables := labels{Note: terms.Description, ClientRefID: terms.Labels.Reference, TraceParent: e.Trace.String(), TraceState: e.Trace.State}
 	_, err := StartOn(ctx, s.Engine, Request{

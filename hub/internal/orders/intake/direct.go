@@ -128,8 +128,7 @@ func successor(key sdk.OnceKey) sdk.OnceKey {
 	return key
 }
 
-// holdKey reserves the key of the channel's caller for a payment. The channel gives each attempt a new id, so a repeat finds the key
-// held by another one. It then fences that id with a placeholder, which succeeds only if the earlier attempt has started nothing.
+// holdKey reserves the key of the channel's caller for a payment.
 func (s *Service) holdKey(ctx context.Context, o Order, paid sdk.OnceKey) error {
 	if err := s.CheckRecovered(ctx); err != nil || o.Key == "" {
 		return err
@@ -141,17 +140,30 @@ func (s *Service) holdKey(ctx context.Context, o Order, paid sdk.OnceKey) error 
 	if err != nil || id == paid.Key {
 		return err
 	}
+	return HoldKey(ctx, s.Engine, id, paid)
+}
+
+// KeyEngine reads and occupies keys; an [Engine] and *sdk.Client are one.
+type KeyEngine interface {
+	Lookup(ctx context.Context, key sdk.OnceKey) (sdk.InstanceView, error)
+	CreateOnce(ctx context.Context, once sdk.Once) (sdk.Instance, bool, error)
+}
+
+// HoldKey reserves the id that a caller's key names for a payment with another id, or returns a [*ConflictError]. A channel gives each
+// attempt a new id, so a repeat finds the key held by another one. It then fences that id with a placeholder, which succeeds only if the
+// earlier attempt has started nothing.
+func HoldKey(ctx context.Context, engine KeyEngine, id string, paid sdk.OnceKey) error {
 	occupy := func(key sdk.OnceKey, holder string) error {
-		held := heldKey{placeholder{o.API}, holder}
+		held := heldKey{placeholder{paid.API}, holder}
 		once := sdk.Once{OnceKey: key, BodyHash: Hash(nil, holder), ProcessID: flows.PaymentRecord, Variables: held}
-		_, err := s.create(ctx, Request{Once: once})
-		return err
+		_, _, err := engine.CreateOnce(ctx, once)
+		return explainUndeployed(once, err)
 	}
 	for key := (sdk.OnceKey{Tenant: paid.Tenant, API: paid.API, Key: id}); ; key = successor(key) {
 		if err := occupy(key, paid.Key); !errors.Is(err, sdk.ErrKeyReused) {
 			return err
 		}
-		view, err := s.Engine.Lookup(ctx, key)
+		view, err := engine.Lookup(ctx, key)
 		if err != nil {
 			return err
 		}

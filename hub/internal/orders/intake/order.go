@@ -69,6 +69,8 @@ type Order struct {
 	Instruction payment.Instruction
 	Details     Details
 	Channel     Channel
+
+	payeeAtAcceptance payment.Holder
 }
 
 // Details are the parts of an order that a Mojaloop scheme carries beyond the instruction. They are stored in the terms.
@@ -136,7 +138,7 @@ func (o Order) terms(id string) payment.Terms {
 		TransactionID: id, Tenant: o.Tenant.ID, Payer: o.Payer, Payee: o.Payee, Amount: o.Amount, CorrelationID: o.Key,
 		Instruction: o.Instruction,
 	}
-	t.CreatedBy, t.Entrance = o.CreatedBy, o.Entrance
+	t.CreatedBy, t.Entrance, t.PayeeAtAcceptance = o.CreatedBy, o.Entrance, o.payeeAtAcceptance
 	if o.Confirm {
 		t.ConfirmMillis = cmp.Or(o.Tenant.Times.ConsentTime, defaultAgreeTime).Milliseconds()
 	}

@@ -48,7 +48,7 @@ type Pricer struct {
 	Orders *Service
 	// Evaluate is nil to get the bound of each fee that a decision sets, without its evaluation.
 	Evaluate hooks.Evaluate
-	Payer    hooks.Payer
+	Payer    hooks.Customer
 }
 
 // Row prices a row of a batch.
@@ -123,20 +123,20 @@ func (p Pricer) quotesCharge(ctx context.Context, terms payment.Terms) bool {
 	return err != nil || can.QuotesCharge
 }
 
-// PayerAt returns an account as its tenant's hooks see it. If its attributes cannot be read, a hook that needs them gives no price.
-func (s *Service) PayerAt(ctx context.Context, tenantID string, system ams.System, account ams.Party) hooks.Payer {
+// CustomerAt returns an account as its tenant's hooks see it. If its attributes cannot be read, a hook that needs them gives no price.
+func (s *Service) CustomerAt(ctx context.Context, tenantID string, system ams.System, account ams.Party) hooks.Customer {
 	owner, _ := s.Tenants.Get(tenantID)
-	payer := hooks.Payer{Account: string(account.Account), Name: account.Name, Listed: owner.ReadAttributes()}
-	if len(payer.Listed) == 0 {
-		return payer
+	customer := hooks.Customer{Account: string(account.Account), Name: account.Name, Listed: owner.ReadAttributes()}
+	if len(customer.Listed) == 0 {
+		return customer
 	}
 	if all, isKnown := ams.AttributesOf(ctx, system, account.Account).Value(); isKnown {
-		payer.Attributes = map[string]string{}
-		for _, name := range payer.Listed {
+		customer.Attributes = map[string]string{}
+		for _, name := range customer.Listed {
 			if value, has := all[name]; has {
-				payer.Attributes[name] = value
+				customer.Attributes[name] = value
 			}
 		}
 	}
-	return payer
+	return customer
 }

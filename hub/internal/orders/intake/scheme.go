@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows"
 	"github.com/payhub/payhub/flows/contract"
@@ -48,7 +49,13 @@ func (s *Starter) CheckQuote(ctx context.Context, id string, terms payment.Terms
 		return contract.HookRun{}, err
 	}
 	terms.Rules = rules
-	return hooks.Screener{Engine: s.Client, Evaluate: hooks.EvaluateAt(s.Client)}.Quote(ctx, id, calls, terms, payee)
+	customer := hooks.Customer{Account: payee.Account, Name: payee.Name}
+	if s.Payee != nil && len(owner.ReadAttributes()) > 0 { // The payment keeps the quoted fee, so the quote must see what it will.
+		if customer, err = s.Payee(ctx, owner.ID, ams.Party{Account: ams.Account(payee.Account), Name: payee.Name}); err != nil {
+			return contract.HookRun{}, err
+		}
+	}
+	return hooks.Screener{Engine: s.Client, Evaluate: hooks.EvaluateAt(s.Client)}.Quote(ctx, id, calls, terms, customer)
 }
 
 // WithholdsPromise reports whether a quote must leave out what the payee gets, because the flow of the tenant's incoming transfers may

@@ -13,12 +13,14 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/payhub/payhub/connectors/sdk"
+	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
 	"github.com/payhub/payhub/hub/internal/execution/places"
 	"github.com/payhub/payhub/hub/internal/records/archive"
 	"github.com/payhub/payhub/hub/internal/records/refund"
 	"github.com/payhub/payhub/hub/internal/rules/directory"
 	"github.com/payhub/payhub/hub/internal/rules/hooks"
+	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/platform/retry"
 )
 
@@ -43,6 +45,8 @@ type Service struct {
 	Directories directory.Set
 	// Archive has the payments that have left the engine. It may be nil.
 	Archive *archive.Archive
+	// FindHolder looks a tenant's customer up. The result is empty if there is none. It may be nil.
+	FindHolder func(ctx context.Context, tenant string, party contract.Party) (payment.Holder, error)
 	// Foreign may be nil.
 	Foreign ForeignKeys
 	Now     func() time.Time

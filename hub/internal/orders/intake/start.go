@@ -9,6 +9,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"github.com/payhub/payhub/adapters/ams"
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/config/tenant"
@@ -40,6 +41,8 @@ type Starter struct {
 	SchemeNames map[string]string
 	// OwnCustomer reports whether the payee of a Mojaloop tenant has its account there. Its FSP is the one named, if any. It may be nil.
 	OwnCustomer func(ctx context.Context, tenant string, payee contract.Party, currency string) (bool, error)
+	// Payee returns an account as its tenant's hooks see it. If it is nil, the hooks of a quote get no attributes.
+	Payee func(ctx context.Context, tenant string, account ams.Party) (hooks.Customer, error)
 	// Launcher takes each start that has passed the Starter's checks. It is the Starter itself, or a wrapper around it.
 	Launcher Launcher
 }

@@ -1,6 +1,7 @@
 package intake
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -14,6 +15,7 @@ import (
 	"github.com/payhub/payhub/hub/internal/orders/batch"
 	"github.com/payhub/payhub/hub/internal/records/await"
 	"github.com/payhub/payhub/hub/internal/rules/consent"
+	"github.com/payhub/payhub/hub/internal/rules/payers"
 	"github.com/payhub/payhub/internal/callback"
 	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
@@ -45,6 +47,11 @@ func (s *Service) submit(ctx context.Context, given Order) (Accepted, error) {
 	id, err := s.idFor(ctx, o.Tenant.ID, o.API, o.Key)
 	if err != nil {
 		return Accepted{}, err
+	}
+	if o.Kind == payment.KindRequest && s.FindHolder != nil && payers.IsAlias(o.Payee) { // It waits for the payer's consent.
+		if o.payeeAtAcceptance, err = s.FindHolder(ctx, o.Tenant.ID, o.Payee); err != nil {
+			return Accepted{}, cmp.Or(s.CheckRecovered(ctx), err)
+		}
 	}
 	r, err := s.route(o, id)
 	if err == nil && !r.IsPayment() { // The start of a payment checks this itself.

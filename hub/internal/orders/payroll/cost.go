@@ -28,7 +28,7 @@ type Cost struct {
 
 // Source is the account that some rows debit. Account is empty if it was not found, and Available if the balance is not known.
 type Source struct {
-	hooks.Payer
+	hooks.Customer
 	Available money.Amount
 }
 
@@ -51,7 +51,7 @@ func (r Reviewer) Costs(ctx context.Context, evaluate hooks.Evaluate, order cont
 	workers.SetLimit(priceWorkers)
 	for i := range costs {
 		c := &costs[i]
-		pricer := intake.Pricer{Orders: r.Orders, Payer: c.From.Payer}
+		pricer := intake.Pricer{Orders: r.Orders, Payer: c.From.Customer}
 		if i < maxPriced && c.From.Account != "" { // A tariff may depend on the account.
 			pricer.Evaluate = evaluate
 		}
@@ -72,7 +72,7 @@ func (r Reviewer) findSource(ctx context.Context, order contract.BatchOrder, row
 	if err != nil || !isKnown {
 		return &Source{}
 	}
-	source := &Source{Payer: r.Orders.PayerAt(ctx, r.Tenant, r.System, party)}
+	source := &Source{Customer: r.Orders.CustomerAt(ctx, r.Tenant, r.System, party)}
 	if balance, done := r.System.Balance(ctx, party.Account).Value(); done && string(balance.Available.Currency) == row.Amount.Currency {
 		source.Available = balance.Available
 	}

@@ -94,8 +94,13 @@ func (s starter) start(ctx context.Context, job sdk.Job[startInput]) sdk.Outcome
 	if err != nil {
 		return sdk.Fatal[contract.Answer[contract.TransferStartResult]](err)
 	}
-	if transfer.Terms.OriginalTimes.CreatedAt, err = s.requestedAt(ctx, request); err != nil {
+	accepted, err := s.accepted(ctx, request)
+	if err != nil {
 		return sdk.NotSent[contract.Answer[contract.TransferStartResult]](err)
+	}
+	transfer.Terms.OriginalTimes.CreatedAt = max(accepted.History.CreatedAt(), 0) // Callers see both as one payment.
+	if accepted.Terms.Payee == request.Payee {
+		transfer.Terms.PayeeAtAcceptance = accepted.Terms.PayeeAtAcceptance
 	}
 	rejection, err := s.create(ctx, transfer, job.Variables)
 	switch {
@@ -112,24 +117,20 @@ func (s starter) start(ctx context.Context, job sdk.Job[startInput]) sdk.Outcome
 	return sdk.NotSent[contract.Answer[contract.TransferStartResult]](err) // the log knows whether it was: asking again starts nothing twice
 }
 
-// requestedAt returns when the hub accepted a request, because callers see its transfer as the same payment. It is 0 if no entrance of
-// the hub has started the request.
-func (s starter) requestedAt(ctx context.Context, request contract.TransferStartRequest) (int64, error) {
+// accepted returns a request as the hub has accepted it; the zero value if no entrance of the hub has started it.
+func (s starter) accepted(ctx context.Context, request contract.TransferStartRequest) (none journal.Request, _ error) {
 	key := sdk.OnceKey{Tenant: request.PayeeTenant, API: journal.APIRequest, Key: request.Origin}
 	if request.RefundOf != "" {
 		key.Tenant, key.API = request.Tenant, journal.APIRefund
 	}
 	if key.Tenant == "" {
-		return 0, nil
+		return none, nil
 	}
 	view, err := s.engine.Lookup(ctx, key)
 	if errors.Is(err, sdk.ErrNotFound) {
-		return 0, nil
+		return none, nil
 	}
-	if err != nil {
-		return 0, err
-	}
-	return max(journal.ReadRequest(view).History.CreatedAt(), 0), nil
+	return *journal.ReadRequest(view), err
 }
 
 // starting is what the transfer begins with.

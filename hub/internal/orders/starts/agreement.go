@@ -23,19 +23,10 @@ func (s *Service) agreementOf(job Job, root sdk.InstanceView) (authority, error)
 		return authority{}, reject(contract.CodeNotAdmitted, "the agreement is cancelled")
 	}
 	return authority{
-		tenant: subject.Tenant, origin: "agreement\x00" + subject.Agreement.ID, recurs: true,
-		since: func(ctx context.Context, id string) (time.Time, error) { return s.firstUse(ctx, subject.Tenant, id) },
-		plan:  func(_ context.Context, r Request, _ string) (Plan, error) { return s.Grants.planAgreed(subject, r) },
-		reserve: func(ctx context.Context, p Plan) error { // The payment counts itself against the limit.
-			if p.Payer.Account != subject.Agreement.Account {
-				return nil
-			}
-			debt, err := s.Orders.Archive.DebtInCollection(ctx, subject.Tenant, p.Payer.Account)
-			if debt != nil {
-				return reject(contract.CodeNotAdmitted, "the holder owes a receivable, and pays nothing until that is collected")
-			}
-			return err
-		},
+		tenant: subject.Tenant, origin: "agreement\x00" + subject.Agreement.ID, recurs: true, hasNoParent: true,
+		since:   func(ctx context.Context, id string) (time.Time, error) { return s.firstUse(ctx, subject.Tenant, id) },
+		plan:    func(_ context.Context, r Request, _ string) (Plan, error) { return s.Grants.planAgreed(subject, r) },
+		reserve: func(ctx context.Context, p Plan) error { return s.checkHolderOwesNothing(ctx, subject.Tenant, p) },
 		isSame: func(started *payment.Payment, r Request) bool {
 			agreed := started.Terms.Agreed()
 			return agreed.Holder == subject.Agreement.Account && agreed.Grant == r.Grant &&
@@ -44,15 +35,27 @@ func (s *Service) agreementOf(job Job, root sdk.InstanceView) (authority, error)
 	}, nil
 }
 
+// checkHolderOwesNothing is all that a start without a parent needs before it begins. The payment counts itself against its limit.
+func (s *Service) checkHolderOwesNothing(ctx context.Context, tenant string, p Plan) error {
+	if p.Payer.Account != p.Start.Agreed.Holder {
+		return nil
+	}
+	debt, err := s.Orders.Archive.DebtInCollection(ctx, tenant, p.Payer.Account)
+	if debt != nil {
+		return reject(contract.CodeNotAdmitted, "the holder owes a receivable, and pays nothing until that is collected")
+	}
+	return err
+}
+
 // planAgreed plans a start of an agreement. Its request chooses only the grant and the amounts.
 func (all Grants) planAgreed(subject entry.Subject, r Request) (Plan, error) {
 	grants, agreement, holder := all.OfAgreement(subject.Tenant, subject.Process), subject.Agreement, subject.HolderLeg()
 	i := slices.IndexFunc(grants, func(g grant.Grant) bool { return g.Name == r.Grant })
 	switch {
 	case r.Grant == "":
-		return Plan{}, reject(contract.CodeNotAdmitted, "an agreement pays only under a named grant: set request.grant")
+		return Plan{}, malformed(contract.CodeNotAdmitted, "an agreement pays only under a named grant: set request.grant")
 	case i < 0:
-		return Plan{}, reject(contract.CodeNotAdmitted, "the tenant has no grant %q for the process %s", r.Grant, subject.Process)
+		return Plan{}, malformed(contract.CodeNotAdmitted, "the tenant has no grant %q for the process %s", r.Grant, subject.Process)
 	}
 	g := grants[i]
 	amount, maxDebit, err := r.amounts(g.Most.Currency)
@@ -61,18 +64,6 @@ func (all Grants) planAgreed(subject entry.Subject, r Request) (Plan, error) {
 	}
 	payer, _ := g.From.OwnAccount(holder)
 	payee, isOwn := g.To.OwnAccount(holder)
-	switch unfit := all.CheckHolder(holder); {
-	case unfit != nil:
-		return Plan{}, reject(contract.CodeNotAdmitted, "the holder's account %v", unfit)
-	case agreement.ByLimitedKey && !g.PaysFromHolder():
-		return Plan{}, reject(contract.CodeNotAdmitted, "a limited key has opened the agreement, so only its holder may pay")
-	case maxDebit.Minor > g.Most.Minor:
-		return Plan{}, reject(contract.CodeLimitExceeded, "the grant %s allows %s with fees, and not %s", g.Name, g.Most, maxDebit)
-	case isOwn && payee.Account == payer.Account:
-		return Plan{}, reject(contract.CodeNotAdmitted, "the grant %s would pay its own account", g.Name)
-	case !isOwn && agreement.Counterparty.ID == "":
-		return Plan{}, reject(contract.CodeNotAdmitted, "the agreement has no counterparty")
-	}
 	plan := Plan{Payer: payer, Payee: agreement.Counterparty, To: agreement.Profiles.Counterparty, Amount: amount}
 	agreed := payment.Agreed{ID: agreement.ID, Grant: g.Name, Holder: holder.Account}
 	if isOwn {
@@ -87,6 +78,18 @@ func (all Grants) planAgreed(subject entry.Subject, r Request) (Plan, error) {
 		plan.To = agreement.Profiles.Holder
 	}
 	plan.Start = payment.Start{Name: r.Name, MaxDebit: maxDebit, Grant: g.Limit, Agreed: agreed}
+	switch unfit := all.CheckHolder(holder); {
+	case unfit != nil:
+		return plan, reject(contract.CodeNotAdmitted, "the holder's account %v", unfit)
+	case agreement.ByLimitedKey && !g.PaysFromHolder():
+		return plan, reject(contract.CodeNotAdmitted, "a limited key has opened the agreement, so only its holder may pay")
+	case maxDebit.Minor > g.Most.Minor:
+		return plan, reject(contract.CodeLimitExceeded, "the grant %s allows %s with fees, and not %s", g.Name, g.Most, maxDebit)
+	case isOwn && payee.Account == payer.Account:
+		return plan, reject(contract.CodeNotAdmitted, "the grant %s would pay its own account", g.Name)
+	case !isOwn && agreement.Counterparty.ID == "":
+		return plan, reject(contract.CodeNotAdmitted, "the agreement has no counterparty")
+	}
 	return plan, nil
 }
 

@@ -48,14 +48,15 @@ func (all Grants) Plan(process string, runs func(version string) (bool, error), 
 	i := slices.IndexFunc(current, func(g grant.Unnamed) bool { return g.Payer == r.Payer || r.Payer == "" && len(current) == 1 })
 	switch {
 	case r.Leg != "":
-		return Plan{}, reject(contract.CodeNotAdmitted, "request.leg needs a payment's flow")
+		return Plan{}, malformed(contract.CodeNotAdmitted, "request.leg needs a payment's flow")
 	case i < 0:
-		return Plan{}, reject(contract.CodeNotAdmitted, "request.payer must be an account that the process is granted")
-	case !slices.ContainsFunc(current[i].Payees, r.pays):
-		return Plan{}, reject(contract.CodeNotAdmitted, "the grant does not list this payee, with its institution and bank code")
+		return Plan{}, malformed(contract.CodeNotAdmitted, "request.payer must be an account that the process is granted")
 	}
 	g := current[i]
 	amount, maxDebit, err := r.amounts(g.Limit.Amount.Currency)
+	if err == nil && !slices.ContainsFunc(g.Payees, r.pays) {
+		err = reject(contract.CodeNotAdmitted, "the grant does not list this payee, with its institution and bank code")
+	}
 	return Plan{
 		Payer:  payment.AccountLeg(payment.Place{Tenant: g.Tenant}, payment.RolePayer, g.Payer),
 		Amount: amount, Start: payment.Start{Name: r.Name, MaxDebit: maxDebit, Grant: g.Limit},

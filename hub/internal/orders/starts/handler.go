@@ -14,6 +14,7 @@ import (
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/execution/executor"
+	"github.com/payhub/payhub/hub/internal/execution/pace"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/internal/rules/hooks"
 	"github.com/payhub/payhub/internal/payment"
@@ -25,7 +26,7 @@ const (
 	// lease is how long a job stays with a worker that has died.
 	lease = 8 * time.Second
 	// quickPayment is how long a delivery waits for a payment that has just started.
-	quickPayment = time.Second
+	quickPayment = pace.Hold
 	retryPause   = 2 * time.Second
 	// unknownGrant stands for a name that the settings lack, which may be any text.
 	unknownGrant = "unknown"
@@ -35,6 +36,7 @@ type input struct {
 	Journal executor.Journal `json:"payhubJournal"`
 	Request json.RawMessage  `json:"request"`
 	Origin  record.JobOrigin `json:"payhubOrigin"`
+	FailJob string           `json:"payhubFailJob"`
 }
 
 // Output is what a start sets in its flow.
@@ -62,17 +64,30 @@ func (s *Service) serve(ctx context.Context, job sdk.Job[input]) sdk.Outcome[Out
 		}
 		return &payment.Report{Step: job.Variables.Journal.Step, Starts: payment.Starts{Attempts: []payment.StartAttempt{attempt}}}
 	}
+	// Nobody waits for the start of an agreement or a timer, and thousands of them may be due together.
+	origin := job.Variables.Origin
+	isPaced := !isInPayment && (origin.API == journal.APIProcess || origin.ScheduledAt != "")
+	if isPaced {
+		leave, wait := s.Pacer.Enter(origin.TenantID)
+		if leave == nil {
+			return sdk.Pending(Output{}, wait, "the start waits for its turn")
+		}
+		defer leave()
+	}
 	var started *payment.Payment
 	r, err := Parse(job.Variables.Request)
 	if err == nil {
 		if waits := s.awaitAdmission(ctx, job, r); waits != nil {
 			return waits
 		}
-		started, err = s.start(ctx, Job{job.JobInfo, job.Variables.Origin}, r, "")
+		started, err = s.start(ctx, Job{job.JobInfo, origin}, r, "")
+	}
+	if incident := incidentOf(job, err); incident != nil {
+		return incident
 	}
 	if rejected := rejectionOf(err); rejected != nil {
-		if r.Grant != "" && !isInPayment && job.Variables.Origin.API != journal.APIProcess {
-			if err := s.noteRejection(ctx, Job{job.JobInfo, job.Variables.Origin}, r, rejected); err != nil {
+		if r.Grant != "" && !isInPayment && origin.API != journal.APIProcess {
+			if err := s.noteRejection(ctx, Job{job.JobInfo, origin}, r, rejected); err != nil {
 				return failure[Output](err)
 			}
 		}
@@ -87,10 +102,11 @@ func (s *Service) serve(ctx context.Context, job sdk.Job[input]) sdk.Outcome[Out
 	if err != nil {
 		return failure[Output](err)
 	}
-	if r.Wait {
-		if started = s.awaitIfNew(ctx, started); !hasOutcome(started) {
-			return s.keepWaiting(started)
-		}
+	if r.Wait || isPaced { // A paced start keeps its slot while its payment runs.
+		started = s.awaitIfNew(ctx, started)
+	}
+	if r.Wait && !hasOutcome(started) {
+		return s.keepWaiting(started)
 	}
 	result := resultOf(started)
 	if result.Refunded, err = s.refunded(ctx, started); err != nil {
@@ -146,6 +162,11 @@ func rejectionOf(err error) *RejectedError {
 	}
 	rejected, _ := errors.AsType[*RejectedError](err)
 	return rejected
+}
+
+// incidentOf returns nil unless an error is that of a malformed request which staff have not ended.
+func incidentOf(job sdk.Job[input], err error) sdk.Outcome[Output] {
+	return executor.Malformed[Output](job.JobInfo, job.Variables.FailJob, (*payment.Rejection)(rejectionOf(err)))
 }
 
 // failure ends a delivery after an error. One that may pass costs no retry, because the payment may have started.

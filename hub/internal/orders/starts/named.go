@@ -81,9 +81,11 @@ func (n namedStart) isPastRetention() bool {
 	return n.view.Ended && payment.Age(ended, n.Orders.Now().UnixMilli()) >= n.Retention
 }
 
+func (n namedStart) book() *refund.Book { return n.Orders.Refunds().Of(n.parent, n.view) }
+
 // authority returns that of the parent's flow, or of one of its hooks. Each hook and side has its own names.
 func (n namedStart) authority() authority {
-	a := n.creditOf(n.parent, n.view)
+	a := n.creditOf(n.book())
 	if n.scope.IsHook() {
 		a.tenant = n.scope.Tenant
 		a.origin = strings.Join([]string{"hook", n.parent.Terms.TransactionID, n.scope.Side, n.job.ProcessID}, "\x00")
@@ -101,7 +103,7 @@ func (n namedStart) findOrSubmit(ctx context.Context) (*payment.Payment, error) 
 			started, err = n.find(ctx, a, id)
 		}
 	case err == nil && started.Terms.IsGranted():
-		_, err = n.Orders.Refunds().Of(n.parent, n.view).RestoreGranted(ctx, started.Terms.Granted())
+		_, err = n.book().RestoreGranted(ctx, started.Terms.Granted())
 	}
 	if errors.Is(err, sdk.ErrKeyReused) || err == nil && !n.isSame(started) {
 		return nil, OtherTerms(n.request.Name)
@@ -127,7 +129,7 @@ func wasRestored(starter sdk.InstanceView, started *payment.Payment) bool {
 func (n namedStart) submit(ctx context.Context, a authority, id string) error {
 	g, isGranted := n.Grants.Find(a.tenant, n.job.ProcessID, n.request.Grant)
 	if !isGranted {
-		return reject(contract.CodeNotAdmitted, "the tenant has no grant %q for the process %s", n.request.Grant, n.job.ProcessID)
+		return malformed(contract.CodeNotAdmitted, "the tenant has no grant %q for the process %s", n.request.Grant, n.job.ProcessID)
 	}
 	if !n.scope.Serves(g.Party()) {
 		return incident("the grant %s serves the %s, and this is a hook of the %s", g.Name, g.Party(), n.scope.Side)
@@ -136,23 +138,39 @@ func (n namedStart) submit(ctx context.Context, a authority, id string) error {
 	if err != nil {
 		return err
 	}
-	if err := n.checkAccounts(ctx, terms); err != nil {
-		return err
-	}
-	if g.PassesOnCredit() {
-		if err := n.checkCredit(ctx, terms.Start.Draw); err != nil {
-			return err
-		}
+	var starter *sdk.OnceKey
+	if origin := n.job.Origin; n.scope.IsHook() { // The end of the parent's flow does not show that this start was abandoned.
+		starter = &sdk.OnceKey{Tenant: origin.TenantID, API: origin.API, Key: origin.Key}
 	}
 	envelope := intake.Envelope{CreatedBy: "flow:" + n.job.ProcessID, Content: n.request.Content(), Trace: n.job.Trace}
-	return n.Orders.SubmitGranted(ctx, envelope, terms, func(ctx context.Context) error {
-		if err := n.reserve(ctx, terms.Granted()); err != nil || !g.PassesOnCredit() {
+	return n.submitGranted(ctx, envelope, n.book(), terms, starter)
+}
+
+// submitGranted checks a start under a named grant, reserves it in its parent, and starts it. starter may be nil.
+func (s *Service) submitGranted(
+	ctx context.Context, e intake.Envelope, parent *refund.Book, terms payment.Terms, starter *sdk.OnceKey,
+) error {
+	granted, draw := terms.Granted(), terms.Start.Draw
+	isReserved := parent.Original.Flow.HasGranted(granted.TransactionID) // An earlier delivery was admitted, and may have drawn already.
+	if isReserved && !slices.Contains(parent.Original.Flow.Granted, granted) {
+		return sdk.ErrKeyReused
+	}
+	if !isReserved {
+		if err := cmp.Or(s.checkAccounts(ctx, terms), checkCredit(ctx, parent, draw)); err != nil {
 			return err
 		}
-		if origin := n.job.Origin; n.scope.IsHook() { // The end of the parent's flow does not show that this start was abandoned.
-			ctx = refund.WithStarter(ctx, sdk.OnceKey{Tenant: origin.TenantID, API: origin.API, Key: origin.Key})
+	}
+	return s.Orders.SubmitBetweenAccounts(ctx, e, terms, func(ctx context.Context) (err error) {
+		if !isReserved {
+			err = parent.ReserveGranted(ctx, granted)
 		}
-		return a.reserve(ctx, Plan{Payer: terms.Legs[0], Start: *terms.Start})
+		if err != nil || draw.Leg == "" {
+			return err
+		}
+		if starter != nil {
+			ctx = refund.WithStarter(ctx, *starter)
+		}
+		return s.creditOf(parent).reserve(ctx, Plan{Payer: terms.Legs[0], Start: *terms.Start})
 	})
 }
 
@@ -170,7 +188,7 @@ func (s *Service) noteRejection(ctx context.Context, job Job, r Request, why *Re
 	g, _ := s.Grants.Find(n.scope.Tenant, job.ProcessID, r.Grant)
 	attempt.Grant, attempt.Tenant, attempt.Process = cmp.Or(g.Name, unknownGrant), n.scope.Tenant, job.ProcessID
 	id := ID(n.scope.Tenant, n.authority().origin, attempt.Name)
-	return s.Orders.Refunds().Of(n.parent, n.view).NoteAttempt(ctx, id, attempt)
+	return n.book().NoteAttempt(ctx, id, attempt)
 }
 
 // plan returns the terms of the payment, or why the parent's journal does not allow it.
@@ -216,16 +234,13 @@ func (n namedStart) plan(g grant.Grant, id string) (payment.Terms, error) {
 
 // checkAccounts rejects a start for a party that owes a receivable, or beyond the grant's limit. Simultaneous starts may all pass that
 // limit here. Each payment then counts itself, and those that do not fit are ABORTED.
-func (n namedStart) checkAccounts(ctx context.Context, terms payment.Terms) error {
+func (s *Service) checkAccounts(ctx context.Context, terms payment.Terms) error {
 	granted := terms.Granted()
-	if n.parent.Flow.HasGranted(granted.TransactionID) { // An earlier delivery was admitted, and may still start the payment.
-		return nil
-	}
 	for _, account := range slices.Compact([]string{terms.Payer.ID, granted.PartyAccount, terms.Payee.ID}) {
 		if granted.IsFixed && account == terms.Payer.ID {
 			continue
 		}
-		switch debt, err := n.Orders.Archive.DebtInCollection(ctx, terms.Tenant, account); {
+		switch debt, err := s.Orders.Archive.DebtInCollection(ctx, terms.Tenant, account); {
 		case err != nil:
 			return err
 		case debt != nil:
@@ -233,8 +248,8 @@ func (n namedStart) checkAccounts(ctx context.Context, terms payment.Terms) erro
 		}
 	}
 	terms.Key.API = journal.APITransfer
-	unstarted := &payment.Payment{Terms: terms, History: payment.History{AcceptedAt: n.Orders.Now().UnixMilli()}}
-	rejection, err := n.Counter.apply(ctx, unstarted, velocity.Limits.Check)
+	unstarted := &payment.Payment{Terms: terms, History: payment.History{AcceptedAt: s.Orders.Now().UnixMilli()}}
+	rejection, err := s.Counter.apply(ctx, unstarted, velocity.Limits.Check)
 	if rejection != nil {
 		return (*RejectedError)(rejection)
 	}
@@ -243,25 +258,15 @@ func (n namedStart) checkAccounts(ctx context.Context, terms payment.Terms) erro
 
 // checkCredit rejects a start whose money a refund, a reversal or another start needs. It precedes the grant's reservation, which is never
 // freed: the parent would link a payment that does not exist, and count it against most.
-func (n namedStart) checkCredit(ctx context.Context, draw payment.Refund) error {
-	if n.parent.Flow.HasGranted(draw.TransactionID) { // An earlier delivery was admitted, and may have drawn already.
+func checkCredit(ctx context.Context, parent *refund.Book, draw payment.Refund) error {
+	if draw.Leg == "" {
 		return nil
 	}
-	_, rejection, err := n.Orders.Refunds().Of(n.parent, n.view).Plan(ctx, requestOf(draw))
+	_, rejection, err := parent.Plan(ctx, requestOf(draw))
 	if rejection != nil {
 		return (*RejectedError)(rejection)
 	}
 	return err
-}
-
-func (n namedStart) reserve(ctx context.Context, wanted payment.Granted) error {
-	if !n.parent.Flow.HasGranted(wanted.TransactionID) {
-		return n.Orders.Refunds().Of(n.parent, n.view).ReserveGranted(ctx, wanted)
-	}
-	if !slices.Contains(n.parent.Flow.Granted, wanted) {
-		return sdk.ErrKeyReused
-	}
-	return nil
 }
 
 // awaitAdmission does what a payment needs before an overdraft may pay its payer ahead of the hold: the screening of its splits, and its

@@ -20,16 +20,9 @@ import (
 )
 
 func (s *Service) serveRepeat(ctx context.Context, job sdk.Job[input]) sdk.Outcome[Output] {
-	var r contract.PaymentRepeatRequest
-	if err := decode(job.Variables.Request, &r); err != nil {
-		return failure[Output](err)
-	}
-	if err := checkName(r.Name); err != nil {
-		return failure[Output](err)
-	}
-	repeat, err := s.repeat(ctx, job.Variables.Journal.Owner, r)
+	repeat, err := s.repeat(ctx, job.Variables.Journal.Owner, job.Variables.Request)
 	if err != nil {
-		return failure[Output](err)
+		return cmp.Or(incidentOf(job, err), failure[Output](err))
 	}
 	if repeat = s.awaitIfNew(ctx, repeat); !hasOutcome(repeat) {
 		return s.keepWaiting(repeat)
@@ -53,7 +46,14 @@ func (s *Service) readSeries(ctx context.Context, owner int64) (series, error) {
 }
 
 // repeat returns the payment of a request, and starts it unless it exists.
-func (s *Service) repeat(ctx context.Context, owner int64, r contract.PaymentRepeatRequest) (*payment.Payment, error) {
+func (s *Service) repeat(ctx context.Context, owner int64, request []byte) (*payment.Payment, error) {
+	var r contract.PaymentRepeatRequest
+	if err := decode(request, &r); err != nil {
+		return nil, err
+	}
+	if err := checkName(r.Name); err != nil {
+		return nil, err
+	}
 	x, err := s.readSeries(ctx, owner)
 	if err != nil {
 		return nil, err

@@ -27,7 +27,12 @@ type RejectedError payment.Rejection
 func (e *RejectedError) Error() string { return e.Reason }
 
 func reject(code contract.Code, format string, args ...any) error {
-	return &RejectedError{Code: code, Reason: fmt.Sprintf(format, args...)}
+	return &RejectedError{Code: code, Reason: fmt.Sprintf(format, args...), Malformed: code == contract.CodeInvalidRequest}
+}
+
+// malformed is [reject] for a mistake of the model that has another code than INVALID_REQUEST.
+func malformed(code contract.Code, format string, args ...any) error {
+	return &RejectedError{Code: code, Reason: fmt.Sprintf(format, args...), Malformed: true}
 }
 
 // IncidentError means that a start waits until an operator has corrected the settings or the flow.
@@ -137,7 +142,7 @@ func plain(n json.Number) json.Number {
 // amounts returns the payment's amount, and the most that its payer pays.
 func (r Request) amounts(currency money.Currency) (amount, maxDebit money.Amount, err error) {
 	if r.Currency != "" && r.Currency != string(currency) {
-		return amount, maxDebit, reject(contract.CodeCurrencyMismatch, "request.currency is %q, and must be %s", r.Currency, currency)
+		return amount, maxDebit, malformed(contract.CodeCurrencyMismatch, "request.currency is %q, and must be %s", r.Currency, currency)
 	}
 	if amount, err = money.Parse(string(plain(r.Amount)), string(currency)); err != nil {
 		return amount, maxDebit, reject(contract.CodeInvalidRequest, "request.amount: %v", err)
@@ -155,12 +160,13 @@ func (r Request) amounts(currency money.Currency) (amount, maxDebit money.Amount
 	return amount, maxDebit, nil
 }
 
-// Plan is a start that its authority allows.
+// Plan is a start that its authority allows. A refusal that is to be recorded comes with one too.
 type Plan struct {
 	// Payer has the account that pays, and its place.
-	Payer  payment.Leg
-	Amount money.Amount
-	Start  payment.Start
+	Payer       payment.Leg
+	Amount      money.Amount
+	Start       payment.Start
+	Description string
 	// Payee is the zero value unless a grant has chosen it. PayeeSystem has its account, if that is the tenant's own.
 	Payee       contract.Party
 	PayeeSystem string

@@ -12,6 +12,7 @@ import (
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/flows/contract"
 	"github.com/payhub/payhub/hub/internal/execution/executor"
+	"github.com/payhub/payhub/hub/internal/execution/pace"
 	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/internal/records/deployed"
 	"github.com/payhub/payhub/hub/internal/records/refund"
@@ -35,6 +36,10 @@ type Service struct {
 	Retention time.Duration
 	// Keeps reports whether the operations store still has the payments from some time on.
 	Keeps func(from time.Time) bool
+	// Pacer lets the starts of agreements and timers begin in turn. It may be nil.
+	Pacer *pace.Pacer
+	// OpenException is that of the executor's safeguards.
+	OpenException func(ctx context.Context, p *payment.Payment, name, reason string) error
 }
 
 // Job is a job that starts a payment.
@@ -57,6 +62,8 @@ type authority struct {
 	reserve func(ctx context.Context, p Plan) error
 	// recurs is true if a later instance may have the same origin.
 	recurs bool
+	// hasNoParent is true if no payment lists the refused starts.
+	hasNoParent bool
 	// isSame reports whether a payment is the one that a request orders. If it is nil, all terms must be the same.
 	isSame func(started *payment.Payment, r Request) bool
 }
@@ -123,31 +130,47 @@ func (s *Service) find(ctx context.Context, a authority, id string) (*payment.Pa
 }
 
 func (s *Service) submit(ctx context.Context, job Job, a authority, r Request, id string) error {
-	plan, err := a.plan(ctx, r, id)
+	e, err := s.envelope(a.tenant, "flow:"+job.ProcessID, id, r.Content())
 	if err != nil {
 		return err
 	}
-	owner, known := s.Orders.Tenants.Get(a.tenant)
-	if !known {
-		return incident("the tenant %s is not configured at this hub any more", a.tenant)
-	}
+	plan, err := a.plan(ctx, r, id)
+	e.Trace, plan.Description = job.Trace, r.Description
 	if plan.Payee == (contract.Party{}) {
 		plan.Payee, plan.To = r.Payee, payment.Profile{Name: r.PayeeName, BankCode: r.BankCode}
 	}
+	if err == nil {
+		err = s.order(ctx, e, plan, a.reserve)
+	}
+	if refusal := rejectionOf(err); refusal != nil && !refusal.Malformed && a.hasNoParent {
+		return cmp.Or(s.recordRefusal(ctx, e, plan, refusal), err)
+	}
+	return err
+}
+
+func (s *Service) envelope(tenant, createdBy, id string, content []byte) (intake.Envelope, error) {
+	owner, known := s.Orders.Tenants.Get(tenant)
+	if !known {
+		return intake.Envelope{}, incident("the tenant %s is not configured at this hub any more", tenant)
+	}
+	return intake.Envelope{Tenant: owner, CreatedBy: createdBy, Key: id, Content: content}, nil
+}
+
+// order routes and starts a planned payment. reserve is called right before it starts.
+func (s *Service) order(ctx context.Context, e intake.Envelope, plan Plan, reserve func(context.Context, Plan) error) error {
 	order := intake.Order{
-		Envelope: intake.Envelope{Tenant: owner, CreatedBy: "flow:" + job.ProcessID, Key: id, Content: r.Content(), Trace: job.Trace},
-		Kind:     payment.KindTransfer, API: journal.APITransfer,
+		Envelope: e, Kind: payment.KindTransfer, API: journal.APITransfer,
 		Payer: contract.Party{Type: "ACCOUNT_ID", ID: plan.Payer.Account}, Payee: plan.Payee, Amount: payment.Wire(plan.Amount),
 		Instruction: payment.Instruction{
-			From: plan.From, To: plan.To, Description: r.Description, Labels: payment.Labels{Reference: r.Name},
+			From: plan.From, To: plan.To, Description: plan.Description, Labels: payment.Labels{Reference: plan.Start.Name},
 		},
 		Details: intake.Details{
-			Note: r.Description, TransactionType: fspiop.TransactionType{Scenario: "TRANSFER", Initiator: "PAYER", InitiatorType: "BUSINESS"},
+			Note: plan.Description, TransactionType: fspiop.TransactionType{Scenario: "TRANSFER", Initiator: "PAYER", InitiatorType: "BUSINESS"},
 		},
 	}
 	return s.Orders.SubmitForFlow(ctx, intake.FlowOrder{
 		Order: order, Start: plan.Start, PayerSystem: plan.Payer.System, PayeeSystem: plan.PayeeSystem, PayeeAtAcceptance: plan.PayeeAtAcceptance,
-		Reserve: func(ctx context.Context) error { return a.reserve(ctx, plan) },
+		Reserve: func(ctx context.Context) error { return reserve(ctx, plan) },
 	})
 }
 
@@ -165,7 +188,7 @@ func (s *Service) authorityOf(ctx context.Context, job Job, r Request) (authorit
 		return authority{}, err
 	}
 	if book, found := s.Orders.Refunds().OfInstance(root); found {
-		return s.creditOf(book.Original, root), nil
+		return s.creditOf(book), nil
 	}
 	if _, isAgreement := entry.AgreementIn(root); isAgreement {
 		return s.agreementOf(job, root)
@@ -176,7 +199,8 @@ func (s *Service) authorityOf(ctx context.Context, job Job, r Request) (authorit
 	return s.grantOf(job)
 }
 
-func (s *Service) creditOf(parent *payment.Payment, view sdk.InstanceView) authority {
+func (s *Service) creditOf(book *refund.Book) authority {
+	parent := book.Original
 	return authority{
 		tenant: parent.Terms.Owner(), origin: "payment\x00" + parent.Terms.TransactionID,
 		since: func(context.Context, string) (time.Time, error) {
@@ -186,7 +210,6 @@ func (s *Service) creditOf(parent *payment.Payment, view sdk.InstanceView) autho
 			return FromLeg(parent, parent.Terms.Owner(), r, id, nil) // The reservation counts the other draws.
 		},
 		reserve: func(ctx context.Context, p Plan) error {
-			book := s.Orders.Refunds().Of(parent, view)
 			if err := s.checkDebts(ctx, book, p); err != nil {
 				return err
 			}
@@ -229,6 +252,7 @@ func (s *Service) grantOf(job Job) (a authority, err error) {
 	a.plan = func(ctx context.Context, r Request, _ string) (Plan, error) {
 		return s.Grants.Plan(job.ProcessID, func(version string) (bool, error) { return s.runs(ctx, job, version) }, r)
 	}
+	a.hasNoParent = true
 	a.reserve = func(context.Context, Plan) error { return nil } // The payment counts itself against the limit.
 	switch origin := job.Origin; {
 	case origin.Root != job.ProcessInstanceKey:

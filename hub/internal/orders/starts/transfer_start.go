@@ -4,12 +4,16 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/engine/record"
 	"github.com/payhub/payhub/flows/contract"
+	"github.com/payhub/payhub/hub/internal/execution/executor"
+	"github.com/payhub/payhub/hub/internal/orders/intake"
 	"github.com/payhub/payhub/hub/internal/records/refund"
 	"github.com/payhub/payhub/hub/internal/rules/consent"
+	"github.com/payhub/payhub/internal/payment"
 	"github.com/payhub/payhub/internal/payment/journal"
 )
 
@@ -36,18 +40,43 @@ func (s *Service) StartTransfer(ctx context.Context, job TransferJob) sdk.Outcom
 	if exempt {
 		return nil
 	}
-	id, err := s.startTransfer(ctx, job)
+	parent, err := s.parentOfJob(ctx, job.Job)
+	if err != nil {
+		return failure[TransferAnswer](err)
+	}
+	id, err := s.startTransfer(ctx, job, parent)
 	result := contract.TransferStartResult{Result: contract.Result{Outcome: contract.Done}, TransactionID: id}
 	if rejected := rejectionOf(err); rejected != nil {
 		result.Result = contract.Result{Outcome: contract.Rejected, Code: rejected.Code, Reason: rejected.Reason}
-	} else if err != nil {
+		err = nil
+		if parent != nil { // This task is no step of the journal, so the settlement would not learn of its failure.
+			reason := fmt.Sprintf("%s was refused with %s: %s", contract.JobTransferStart, rejected.Code, rejected.Reason)
+			err = s.OpenException(ctx, parent, executor.MessageStartFailed, reason)
+		}
+	}
+	if err != nil {
 		return failure[TransferAnswer](err)
 	}
 	return sdk.Done(TransferAnswer{Result: result})
 }
 
-func (s *Service) startTransfer(ctx context.Context, job TransferJob) (id string, err error) {
+// parentOfJob returns the payment with legs whose flow has a job; nil if there is none.
+func (s *Service) parentOfJob(ctx context.Context, job Job) (*payment.Payment, error) {
+	if job.Origin.Root == 0 {
+		return nil, nil
+	}
+	root, err := s.Client.LookupInstance(ctx, job.Origin.Root)
+	if book, found := s.Orders.Refunds().OfInstance(root); found {
+		return book.Original, nil
+	}
+	return nil, err
+}
+
+func (s *Service) startTransfer(ctx context.Context, job TransferJob, parent *payment.Payment) (id string, err error) {
 	t := job.Request
+	if parent != nil && intake.SameParty(t.Payer, parent.Leg(payment.PayeeLeg).Party) { // The flow passes on what that party has got.
+		t.Payer = contract.Party{Type: "ACCOUNT_ID", ID: parent.Leg(payment.PayeeLeg).Account}
+	}
 	r := Request{Name: t.Origin, Amount: json.Number(t.Amount.Value), Currency: t.Amount.Currency, Payee: t.Payee, Payer: t.Payer.ID}
 	if t.PayeeTenant != "" {
 		r.Payee.FSP = t.PayeeTenant
@@ -58,7 +87,7 @@ func (s *Service) startTransfer(ctx context.Context, job TransferJob) (id string
 	case job.isConsented() && len(s.Grants.OfProcess(job.ProcessID)) == 0 && isRequest(job.Origin):
 		return "", reject(contract.CodeNotAdmitted, "the flow has set the variable consent, and no consent of the payer is on record")
 	case t.Payer.Type != "ACCOUNT_ID":
-		return "", reject(contract.CodeNotAdmitted, "the payer is the ACCOUNT_ID of a credit or of a grant")
+		return "", reject(contract.CodeNotAdmitted, "the payer must be the party that the payment has credited, or a grant's ACCOUNT_ID")
 	}
 	if _, err := json.Marshal(r.Amount); err != nil {
 		return "", reject(contract.CodeInvalidRequest, "request.amount is no decimal number")

@@ -97,9 +97,14 @@ func (r recoverer) createTombstone(ctx context.Context, t ops.Transfer) (recover
 	} else {
 		variables[contract.VarCredit] = contract.Result{Outcome: contract.Unknown}
 	}
+	key := sdk.OnceKey{Tenant: t.Tenant, API: namespace, Key: t.TransactionID}
+	if t.Details.BatchRow == 0 && t.Details.Original == "" { // A row and a refund have no key of a channel's caller.
+		if err := recovery.HoldCallersKey(ctx, r.Engine, r.Old, key, t.CorrelationID); err != nil {
+			return 0, err
+		}
+	}
 	_, created, err := r.Engine.CreateOnce(ctx, sdk.Once{
-		OnceKey:  sdk.OnceKey{Tenant: t.Tenant, API: namespace, Key: t.TransactionID},
-		BodyHash: []byte("tombstone"), ProcessID: flows.PaymentRecord, Variables: variables,
+		OnceKey: key, BodyHash: []byte("tombstone"), ProcessID: flows.PaymentRecord, Variables: variables,
 	})
 	if created {
 		return recovery.Recreated, err

@@ -41,4 +41,7 @@ func (s *Service) ReserveReversal(
 }
 
 // AwaitsUnsent is as in [lineage.ReversalRequest]. A refund that waits for its rail may be unable to read an expired original.
-func (b *Book) AwaitsUnsent() bool { return !b.expired }
+func (b *Book) AwaitsUnsent() bool { return b.IsInEngine() }
+
+// IsInEngine reports whether the engine still has the payment's own journal.
+func (b *Book) IsInEngine() bool { return !b.expired }

@@ -26,7 +26,7 @@ var ErrAwaitsRecovery = errors.New("the hub was restored from a backup, and this
 
 const (
 	entryRecovered = "recovered"
-	// entryStopped is followed by what was found, so that each finding stops the hub once.
+	// entryStopped is followed by what was found, so that all nodes record one stop.
 	entryStopped = "stopped "
 	pollInterval = 5 * time.Second
 	// rereadTimeout bounds what a partition without a quorum costs the payments of the others.
@@ -81,11 +81,24 @@ type Finding struct {
 	Position  int64  `json:"position"`
 }
 
-// Stop makes all work wait until [End] is called, or the engine is restored. It does nothing if the finding was recorded before.
-func Stop(ctx context.Context, engine register.Engine, f Finding) error {
-	name := fmt.Sprintf("%s%s %d %d", entryStopped, f.Exporter, f.Partition, f.Position)
+// Stop makes all work wait until [End] is called, or the engine is restored. It reports whether it has begun a stop. A store that
+// still has another log after that stops the hub again, because it is no longer filled.
+func Stop(ctx context.Context, engine register.Engine, f Finding) (begun bool, err error) {
+	// Last would wait for the comparison that has made this finding.
+	earlier, err := engine.Lookup(ctx, recoveriesKey)
+	if err != nil && !errors.Is(err, sdk.ErrNotFound) {
+		return false, err
+	}
+	recorded := map[string]int{}
+	for _, e := range earlier.Journal {
+		recorded[e.Name]++
+	}
+	name := fmt.Sprintf("%s%s %d %d %d", entryStopped, f.Exporter, f.Partition, f.Position, recorded[entryRecovered])
+	if recorded[name] > 0 {
+		return false, nil
+	}
 	recoveries := register.Register{Engine: engine, Key: recoveriesKey}
-	return recoveries.Append(ctx, register.Pin(), sdk.Append{Name: name, Variables: f, Unique: true})
+	return true, recoveries.Append(ctx, register.Pin(), sdk.Append{Name: name, Variables: f, Unique: true})
 }
 
 // Last reads the last restore.

@@ -5,7 +5,7 @@ import "github.com/payhub/payhub/flows/contract"
 // fieldAccountAttributes is the field of a hook's variable payment that has the attributes of its own side's account.
 const fieldAccountAttributes = "accountAttributes"
 
-// Attributes returns the names of the attributes that the hub reads from the accounts of a tenant. It is nil for a quote, which reads none.
+// Attributes returns the names of the attributes that the hub reads from the accounts of a tenant.
 type Attributes func(tenant string) []string
 
 // declare sets the field accountAttributes of a strict hook's input. A listed attribute that the account lacks is a known fact, and so

@@ -28,7 +28,7 @@ func TestOnlyAStoredCallMayChargeAboveTheBound(t *testing.T) {
 		}
 		return run
 	}
-	if run := charge(bindTariff()); run.Code != contract.CodeHookFailed || !strings.Contains(run.Reason, `fees: {maxFlat: {USD: "15.00"}}`) {
+	if run := charge(bindTariff()); run.Code != contract.CodeHookFailed || !strings.Contains(run.Reason, "15.00 USD are too high") {
 		t.Errorf("a fee of 150 %% gives %+v", run)
 	}
 	stored := bindTariff()

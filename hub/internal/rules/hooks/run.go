@@ -217,7 +217,7 @@ func setFee(call contract.HookCall, r result, amount contract.Amount, into *cont
 		_, err = total.Add(fee) // the sum must be an amount too
 	}
 	if most := call.MaxFee.Of(total); err == nil && call.MaxFee.Percent > 0 && fee.Minor > most.Minor {
-		return fmt.Errorf("its fee is %s, and the tenant's fees.maxPercent and fees.maxFlat allow %s: %s", fee, most, money.FeeBoundHint(fee))
+		return payment.FeesAboveBound(fee)
 	}
 	*into = contract.HookFee{ID: call.FeeID, Tenant: call.Tenant, Account: call.FeeAccount, Fee: payment.Wire(fee)}
 	if ofPayee || r.FeeBearer == "PAYEE" {

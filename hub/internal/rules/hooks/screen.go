@@ -31,6 +31,8 @@ func Require(terms payment.Terms, bound []contract.HookCall) (calls []contract.H
 				committed = append(committed, call)
 			}
 			continue
+		case terms.IsExemptBy(call.Exempt):
+			continue
 		case call.Hook == contract.HookScreening:
 			checks.Screenings = append(checks.Screenings, call)
 		case call.Tenant == terms.Owner() && !terms.Meets(payment.OwnTariff), call.Tenant != terms.Owner() && !terms.Meets(payment.OtherTariff):
@@ -109,14 +111,15 @@ func requestAbout(p *payment.Payment, terms payment.Terms, credit *payment.Leg) 
 // Quote runs the payee's hooks for a payment that a scheme may bring. The result has no outcome while a hook's process is running.
 // A screening process may open a review, so it runs only for the payment itself.
 func (s Screener) Quote(
-	ctx context.Context, id string, calls []contract.HookCall, terms payment.Terms, payee payment.Leg,
-) (_ contract.HookRun, err error) {
+	ctx context.Context, id string, calls []contract.HookCall, terms payment.Terms, payee Customer,
+) (contract.HookRun, error) {
 	needsPayment := func(c contract.HookCall) bool { return c.Hook != contract.HookFees && c.Process != "" }
-	request := contract.HookRequest{Hooks: slices.DeleteFunc(slices.Clone(calls), needsPayment)}
-	request.Origin = contract.PaymentOrigin{Entrance: contract.EntranceRail, Caller: payment.CreatedByRail(terms.PayerRail)}
-	if request.Payment, err = json.Marshal(inputOf(terms, payment.Leg{}, payee)); err != nil {
+	terms.Entrance, terms.CreatedBy = contract.EntranceRail, payment.CreatedByRail(terms.PayerRail)
+	request, err := payee.request(slices.DeleteFunc(slices.Clone(calls), needsPayment), terms, contract.RolePayee)
+	if err != nil {
 		return contract.HookRun{}, err
 	}
+	s.Attributes = payee.listed
 	return s.run(ctx, request, func(c contract.HookCall) (string, *sdk.Journal) {
 		return "quote:" + id, journalOf(entry.SubjectOfQuote(c, terms.Amount.Currency), terms)
 	})

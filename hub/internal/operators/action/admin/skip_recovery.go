@@ -47,7 +47,7 @@ func (k *Kinds) skipRecovery(ctx context.Context, a contract.OperatorAction) (co
 		return contract.ActionItem{}, err
 	}
 	if a.Decision == contract.DecideAcceptLoss {
-		return action.Succeeded("the loss is accepted, and payments continue; exporters wait until each store of another log is replaced"), nil
+		return action.Succeeded("the loss is accepted; the hub stops again unless each store of another log has been replaced"), nil
 	}
 	return action.Succeeded("the restored work continues without a recovery"), nil
 }

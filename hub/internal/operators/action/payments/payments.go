@@ -54,7 +54,7 @@ type Refunds interface {
 func (k *Kinds) All() []action.Declaration {
 	return []action.Declaration{
 		k.Decide(), k.Refund(), k.Assign(), k.Return(), k.ApproveBatch(), k.ApproveNewRows(),
-		k.Correct(), k.RecoverReceivable(), k.WriteOff(),
+		k.Correct(), k.RecoverReceivable(), k.WriteOff(), k.PayAgain(),
 	}
 }
 

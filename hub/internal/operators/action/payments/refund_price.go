@@ -70,7 +70,7 @@ func (k *Kinds) chargeRefund(ctx context.Context, e *action.Effect, p *payment.P
 	if system, known := k.Systems(debit.Tenant); known {
 		lookup, cancel := context.WithTimeout(ctx, lookupTimeout)
 		defer cancel()
-		pricer.Payer = k.Intake.PayerAt(lookup, debit.Tenant, system, ams.Party{Account: ams.Account(debit.Account), Name: debit.Name})
+		pricer.Payer = k.Intake.CustomerAt(lookup, debit.Tenant, system, ams.Party{Account: ams.Account(debit.Account), Name: debit.Name})
 	}
 	price, err := pricer.Refund(ctx, p, planned)
 	if err != nil {

@@ -87,7 +87,7 @@ func (x Node) Examine(ctx context.Context, cluster *backoffice.Cluster) backoffi
 	f.Reported = slices.Concat(f.Reported, x.Reported, x.blindPulls(), x.schemaWork(f.Now))
 	awaitFindings := startChecks(ctx, slices.Concat(
 		[]Check{x.troubledPlaces, x.missingRails, x.troubledSubmissions, x.unreachableMailboxes}, x.Checks,
-		[]Check{x.kafkaTopics, x.unloadedGossipKeys, x.streamGaps, x.unusableStandby})...)
+		[]Check{x.kafkaTopics, x.unloadedGossipKeys, x.streamGaps, x.unusableStandby, x.lenientFlows})...)
 	// Each reader sets fields of its own.
 	readers := map[string]func(context.Context, *doctor.Facts) error{
 		"exporters": x.readExporters, "certificates": x.readCertificates, "api-keys": x.readKeys, "backup": x.readBackups,

@@ -11,7 +11,8 @@ import { type Act, answer, type Field } from './acts';
 
 /** The kinds of action that their effect describes in full. The page of any other has more to check, such as the rows of a batch. */
 const describedByEffect = new Set([
-  'assign', 'refund', 'return', 'correct', 'recover-receivable', 'write-off', 'decide', 'decide-submission', 'fund', 'pause-rail', 'resume-rail',
+  'assign', 'refund', 'return', 'correct', 'recover-receivable', 'write-off', 'pay-again', 'decide', 'decide-submission', 'fund',
+  'pause-rail', 'resume-rail',
 ]);
 
 /** Reports whether an offer is taken on the page of its item, because a dialog cannot show what the user must see. */

@@ -1955,6 +1955,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/transfers/{id}/pay-again": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Pay a failed start again
+         * @description It always needs an approval. It repeats an ABORTED payment that a flow, a hook or an agreement has started, once.
+         */
+        post: operations["payAgain"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/transfers/{id}/money": {
         parameters: {
             query?: never;
@@ -2927,7 +2947,7 @@ export interface components {
             name?: string;
         };
         /** @enum {string} */
-        Kind: "correct" | "recover-receivable" | "write-off" | "retry" | "resolve" | "cancel" | "set-variables" | "move" | "migrate" | "decide" | "refund" | "settle" | "approve-batch" | "assign" | "return" | "pause-rail" | "resume-rail" | "register-rail" | "seal-submission" | "decide-submission" | "upload-response" | "confirm-move" | "open-account" | "fund" | "block-account" | "unblock-account" | "set-attributes" | "resume-ledger" | "engine" | "apply-settings" | "assign-break" | "note-break" | "book" | "accept-statement" | "withdraw-statement" | "sign-day" | "approve-new-rows" | "recover" | "skip-recovery" | "disable-webhook" | "stop-key" | "issue-key" | "rotate-key" | "revoke-key";
+        Kind: "correct" | "recover-receivable" | "write-off" | "pay-again" | "retry" | "resolve" | "cancel" | "set-variables" | "move" | "migrate" | "decide" | "refund" | "settle" | "approve-batch" | "assign" | "return" | "pause-rail" | "resume-rail" | "register-rail" | "seal-submission" | "decide-submission" | "upload-response" | "confirm-move" | "open-account" | "fund" | "block-account" | "unblock-account" | "set-attributes" | "resume-ledger" | "engine" | "apply-settings" | "assign-break" | "note-break" | "book" | "accept-statement" | "withdraw-statement" | "sign-day" | "approve-new-rows" | "recover" | "skip-recovery" | "disable-webhook" | "stop-key" | "issue-key" | "rotate-key" | "revoke-key";
         Target: {
             account?: string;
             /** @description assign: the account's holder at the time of the request */
@@ -9351,6 +9371,43 @@ export interface operations {
                     reason: string;
                     leg?: string;
                     amount?: string;
+                };
+            };
+        };
+        responses: {
+            200: components["responses"]["AccountAction"];
+            202: components["responses"]["AccountAction"];
+            default: components["responses"]["Problem"];
+        };
+    };
+    payAgain: {
+        parameters: {
+            query?: {
+                /** @description true: preview the action without executing it */
+                dryRun?: components["parameters"]["DryRun"];
+                /** @description the previewId of a dry run; the request gets 409 if it or its effect is no longer that one */
+                preview?: components["parameters"]["Preview"];
+            };
+            header?: {
+                /** @description idempotency key of the action */
+                "X-CorrelationID"?: components["parameters"]["Correlation"];
+                /** @description the operator's name, in payhub dev only; default dev */
+                "X-Operator"?: components["parameters"]["Operator"];
+            };
+            path: {
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "reason": "the account system is back"
+                 *     }
+                 */
+                "application/json": {
+                    reason: string;
                 };
             };
         };

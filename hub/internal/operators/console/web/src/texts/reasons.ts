@@ -127,7 +127,7 @@ export const reasonsEn = {
   'exception.payment.succeeded-late': 'The provider has made a payment that was given up. Ask its sender whether the money must go back.',
   'exception.payment.contradicted': 'An operator marked a payment as paid, and the provider or the account system denies that.',
   'exception.payment.collected-twice': 'A rail has collected a payment late, after the payer was asked again. If the payer has paid twice, refund one.',
-  'exception.payment.start-failed': 'A payment that a flow or hook was to make has failed. Remove the cause, and pay it anew if it is still owed.',
+  'exception.payment.start-failed': 'A payment that a flow or hook was to make has failed. Remove the cause, and pay it again if it is still owed.',
   'exception.grant.not-taken-back': 'A grant’s money may be due back, but its payments are past their retention. Check the books, and take it back with a new payment.',
   'exception.batch.row-paid-twice': 'A row of a batch may have been paid twice.',
 };
