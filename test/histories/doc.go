@@ -58,6 +58,8 @@
 //     first debits them.
 //   - `hub … books=differ`: The rail's statement may have another amount than its report, no row, or the row a day late.
 //   - `hub … waits=before` or `after`: Some flows wait for two days, before their credit or after their money has moved.
+//   - `hub … starts=on`: A flow passes a part of its credit on, a failed collection may be repeated, and a channel starts payments at
+//     the engine.
 //   - `hub … grants=on`: The flows use named grants.
 //   - `hub … products=on`: The tenant has several hooks of each kind, and agreements.
 //   - `hub … operator=errs`: The operator makes mistakes of its own.

@@ -131,7 +131,7 @@ func (h *hub) start() {
 	file, a := h.path("addresses.json"), &h.addresses
 	must(os.RemoveAll(file))
 	var roles []string
-	for _, role := range []string{operator, approver, deployer, admin} {
+	for _, role := range []string{operator, approver, deployer, admin, channel} {
 		roles = append(roles, fmt.Sprintf("{role: %s, groups: [%[1]s]}", role))
 	}
 	h.running = hubtest.Start(append([]string{

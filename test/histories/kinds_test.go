@@ -12,6 +12,7 @@ var playedKinds = map[string]string{
 	"assign": "assign", "book": "credit-row", "correct": "correct-credit", "decide": "decide", "decide-submission": "decide-submissions",
 	"recover": "restore", "recover-receivable": "recover-debt", "refund": "refund", "return": "book-return", "write-off": "write-off-debt",
 	"approve-new-rows": "resend", "upload-response": "repeat-entries", "approve-batch": "pay-again", "settle": "take-offer",
+	"pay-again": "pay-start-again",
 }
 
 // unplayedKinds says why no history has the others.

@@ -15,7 +15,7 @@ const reports = "by=callback|push|"
 var railActions = []action{
 	{
 		verb: "deposit", weight: 3, names: "d", create: (*world).deposit,
-		options: "from=zoe to=shop typed=|typo row=||both|both|other notified=|no" + amounts,
+		options: "from=zoe to=shop typed=|typo row=||both|both|other notified=|no validated=|||yes" + amounts,
 	},
 	{
 		verb: "notify", weight: 4, options: "account=||alias|blank", onItem: (*world).notify,
@@ -82,6 +82,9 @@ var railActions = []action{
 
 // deposit is money that a customer sends to the tenant's paybill. Its row has the receipt, another reference, or both.
 func (w *world) deposit(s step) {
+	if s.options["validated"] != "" && !w.isValid(s) {
+		return
+	}
 	m := w.newMoney(s.subject, s.options["from"], s.options["to"], parseCents(s.options["amount"]))
 	m.orders = 1
 	it := w.newItem(s.subject, "deposit", m)
@@ -98,6 +101,20 @@ func (w *world) deposit(s step) {
 	if s.options["notified"] != "no" {
 		w.notify(it, step{})
 	}
+}
+
+// isValid asks the hub about a deposit, as a rail does before it takes the money.
+func (w *world) isValid(s step) bool {
+	var verdict struct{ Valid bool }
+	w.hub.post(adapter, "/rails/validations/greenbank/"+w.rail.id, object{
+		"providerReference": "ASK-" + s.subject, "account": cmp.Or(s.options["typed"], s.options["to"]),
+		"payer":  object{"partyIdType": "MSISDN", "partyIdentifier": w.phones[s.options["from"]]},
+		"amount": usd(parseCents(s.options["amount"])),
+	}).into(&verdict)
+	if verdict.Valid && s.options["typed"] != "" {
+		w.fail(views, "a deposit for a mistyped account is valid", nil, "%s", s.subject)
+	}
+	return verdict.Valid
 }
 
 // notify reports the receipt of a deposit or a collection as an incoming payment.

@@ -5,6 +5,7 @@ package histories
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/payhub/payhub/internal/payment/journal"
@@ -16,10 +17,24 @@ const (
 	sweepFees   cents = 3_00
 )
 
-var startActions = []action{{
-	verb: "sweep", weight: 5, names: "s", create: (*world).sweep, fitsWorld: (*world).hasStarts,
-	options: "from=ann|wes|wes to=shop onward=bob|zoe|zoe" + amounts + railResponses,
-}}
+// channel is the role of a program that starts payments at the engine.
+const channel = "channel"
+
+var startActions = []action{
+	{
+		verb: "sweep", weight: 5, names: "s", create: (*world).sweep, fitsWorld: (*world).hasStarts,
+		options: "from=ann|wes|wes to=shop onward=bob|zoe|zoe" + amounts + railResponses,
+	},
+	{
+		verb: "pay-start-again", weight: 8, options: railResponses, onItem: (*world).payStartAgain,
+		fitsItem: func(w *world, it *item) bool { return it.kind == "started" && w.paymentOf(it).State == aborted },
+	},
+	{
+		verb: "collect-insistently", weight: 2, names: "c", create: (*world).collectInsistently, fitsWorld: (*world).hasStarts,
+		options: "rail=pending|pending|silent|rejected" + amounts,
+	},
+	{verb: "start-at-engine", weight: 2, names: "p", create: (*world).startAtEngine, fitsWorld: (*world).hasStarts, options: "to=shop|cat" + amounts},
+}
 
 func (w *world) hasStarts() bool { return w.settings.options["starts"] != "" }
 
@@ -41,6 +56,56 @@ func (w *world) addSweeps(flows map[string]string) {
 	for purpose, builtIn := range map[string]string{"payment-transfer": "payment-between-accounts", "rail-collection": "payment-collection"} {
 		flow := cmp.Or(flows[purpose], ownFlow(purpose, "split", "{amount: 0}", builtIn))
 		flows[purpose] = strings.Replace(flow, "</process>", tail, 1)
+	}
+	const repeats = `<sequenceFlow id="failed" sourceRef="wanted" targetRef="repeat"><conditionExpression>` +
+		`=paymentOutcome.state = "ABORTED" and repeatOf = null and customData[key = "insists"][1].value != null` +
+		`</conditionExpression></sequenceFlow>`
+	repeat := repeats + optionalTask("repeat", "repeat", `{name: "second"}`, "end", "end")
+	flows["rail-collection"] = strings.Replace(flows["rail-collection"], "</process>", repeat+"</process>", 1)
+}
+
+// startID returns the id that the hub derives for a payment which it starts itself.
+func startID(parts ...string) string {
+	return journal.TransactionID(green, "flow.start", strings.Join(parts, "\x00"))
+}
+
+// collectInsistently orders a collection that its flow repeats once if it fails. Both attempts are for the same debt.
+func (w *world) collectInsistently(s step) {
+	m := w.newMoney(s.subject, "wes", "shop", parseCents(s.options["amount"]))
+	m.mayDebit["wes"] = true
+	payer, it := w.party("wes"), w.newItem(s.subject, "order", m)
+	payer["institution"] = w.rail.id
+	body := object{"from": payer, "to": w.party("shop"), "amount": m.amount, "currency": "USD", "metadata": object{"insists": "yes"}}
+	it.order = &order{caller: green, path: "/v1/payments", key: s.subject, body: body, era: w.era}
+	if w.submit(it); it.id != "" {
+		id := startID("repeat", it.id, "second")
+		w.newItem(s.subject+".second", "repeated", m).id, w.owners[id] = id, m
+	}
+}
+
+// startAtEngine is a channel that sends its request twice, each time with a new id.
+func (w *world) startAtEngine(s step) {
+	to := s.options["to"]
+	m := w.newMoney(s.subject, "ann", to, parseCents(s.options["amount"]))
+	m.orders, m.mayDebit["ann"] = 1, true
+	it := w.newItem(s.subject, "order", m)
+	for _, attempt := range []string{"first", "second"} {
+		id := startID("channel", s.subject, attempt)
+		variables := object{
+			"transactionId": id, "clientCorrelationId": s.subject, "tenantId": green, "payeeTenantId": tenantOf(to),
+			"payer": w.channelParty("ann"), "payee": w.channelParty(to), "amount": usd(m.amount),
+		}
+		w.owners[id] = m
+		if w.hub.post(channel, "/v2/process-instances", object{"processDefinitionId": "own-payment-transfer", "variables": variables}).ok() {
+			it.id = cmp.Or(it.id, id)
+		}
+	}
+}
+
+func (w *world) payStartAgain(failed *item, _ step) {
+	name := failed.name + ".again"
+	if w.hub.act("/transfers/"+failed.id+"/pay-again", object{}); w.item(name) == nil {
+		w.newItem(name, "started", failed.money).id = startID("again", failed.id)
 	}
 }
 
@@ -64,7 +129,7 @@ func (w *world) sweep(s step) {
 	it.order = &order{caller: green, path: "/v1/payments", key: s.subject, body: body, era: w.era}
 	w.submit(it)
 	if it.id != "" {
-		w.newItem(s.subject+".sweep", "started", m).id = journal.TransactionID(green, "flow.start", "payment\x00"+it.id+"\x00sweep")
+		w.newItem(s.subject+".sweep", "started", m).id = startID("payment", it.id, "sweep")
 	}
 }
 
@@ -92,7 +157,8 @@ func (w *world) startedInExcess(m *money, holder string) (sum cents) {
 func (w *world) judgeStarts() {
 	seen := map[string]bool{}
 	for _, p := range filter(w.payments, func(p *payment) bool { return p.Links.StartedBy != "" && p.Grant == "" }) {
-		if seen[p.Links.StartedBy] {
+		repeatsFailure := func(failed *payment) bool { return p.ID == startID("again", failed.ID) }
+		if seen[p.Links.StartedBy] && !slices.ContainsFunc(w.payments, repeatsFailure) {
 			w.fail(once, "one start has made two payments", w.owners[p.ID], "%s", p.ID)
 		}
 		seen[p.Links.StartedBy] = true

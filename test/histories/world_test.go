@@ -280,6 +280,9 @@ func (w *world) flags() []string {
 	}
 	tenants[green]["routes"] = []object{{"prefix": "2547", "rails": route}}
 	tenants[green]["suspenseAccounts"] = object{"USD": suspense}
+	if w.hasStarts() {
+		tenants[green]["collectionRepeats"] = 1
+	}
 	w.addCharges(tenants[green])
 	w.addGrants(tenants[green])
 	w.addProducts(tenants[green])
