@@ -47,6 +47,7 @@ var groups = []group{
 	{"guard", "payments on a simulated Fineract, against the last release", measureGuard},
 	{"slow", "payments/s with a Fineract that takes 200 ms a call, against an instant one", measureSlowSystems},
 	{"overload", "payments/s of 1,500 callers who obey Retry-After, against 64; another tenant's 429s", measureOverload},
+	{"crowds", "the live payments that pass while 10,000 scheduled ones, or agreements, fall due together", measureCrowds},
 	{"history", "payments/s with many finished payments in the engine and the store, against none", measureHistory},
 	{"batch", "rows/s of a payroll on the built-in ledgers, against the last release", measureBatch},
 	{"pending", "rows/s of a payroll to a rail that responds pending, against an instant one; the cost of their wait", measurePendingRail},
