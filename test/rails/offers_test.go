@@ -38,15 +38,19 @@ func (h *hub) awaitOffer(id string) (found offer) {
 	return found
 }
 
-// takeOffer requests an offer as it is, and has it approved.
+// takeOffer requests an offer as it is, and has it approved if it needs that.
 func (h *hub) takeOffer(id string) {
 	h.t.Helper()
 	o := h.awaitOffer(id)
 	o.Body["reason"] = "a test"
 	body, _ := json.Marshal(o.Body) // It was JSON.
-	var requested struct{ Action struct{ ID string } }
-	h.Ask(http.MethodPost, o.Path, string(body), asJSON).JSON(h.t, &requested)
-	h.approveAction(requested.Action.ID, "DONE")
+	var requested struct {
+		State  string
+		Action struct{ ID string }
+	}
+	if h.Ask(http.MethodPost, o.Path, string(body), asJSON).JSON(h.t, &requested); requested.State == "WAITING" || requested.State == "" {
+		h.approveAction(requested.Action.ID, "DONE")
+	}
 }
 
 func TestTheSpentRestOfMoneyThatNeverCameHasAnOffer(t *testing.T) {

@@ -4,6 +4,7 @@ package years
 
 import (
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -131,6 +132,32 @@ func TestAnApprovedActionAcceptsAnEngineThatWasSetBack(t *testing.T) {
 		}
 		s.act("backup recover --nothing")
 		s.until("991.00", operator, "account list --tenant greenbank")
+		s.pay()
+	})
+}
+
+func TestAnAcceptedLossNeedsANewOperationsStore(t *testing.T) {
+	hubtest.Test(t, func(t *testing.T) {
+		s := newSite(t, "")
+		s.open()
+		time.Sleep(65 * time.Second)
+		s.flags = []string{"--backup.store", t.TempDir()}
+		s.stop()
+		s.loseEngine()
+		s.start()
+		s.expectStop()
+		s.act("backup recover --nothing")
+		time.Sleep(10 * time.Second)
+		s.expectStop()
+
+		s.stop()
+		files, _ := filepath.Glob(s.path("data/node-0/operations.db*")) // The pattern is valid.
+		for _, file := range files {
+			must(t, os.Remove(file))
+		}
+		s.start()
+		s.act("backup recover --nothing")
+		time.Sleep(10 * time.Second)
 		s.pay()
 	})
 }
