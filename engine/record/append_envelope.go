@@ -137,7 +137,7 @@ func appendStruct(dst []byte, forms []form, v reflect.Value) []byte {
 	for i := range forms {
 		f := &forms[i]
 		field := v.Field(f.index)
-		if f.omitEmpty && field.Len() == 0 { // texts and lists alone have the option
+		if f.omitEmpty && (field.IsZero() || f.kind != formBool && field.Len() == 0) { // No number has the option.
 			continue
 		}
 		dst = f.append(append(dst, f.name...), field)

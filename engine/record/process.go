@@ -23,7 +23,7 @@ type Process struct {
 	// OfFirstRelease tells the applier that the first release stored the definition (see state.Definition). It is not in the log.
 	OfFirstRelease bool `json:"-"`
 	// MayBeStrict is true for a version that was deployed on data format 10 or later. See [StrictJournal].
-	MayBeStrict bool `json:"-"`
+	MayBeStrict bool `json:"mayBeStrict,omitempty"`
 }
 
 // ValueType implements Value.

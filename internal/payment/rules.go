@@ -43,6 +43,6 @@ func StrictRules() []string {
 		contract.VarPayeeTenant, contract.VarPayer, contract.VarPayee, contract.VarRefundOf, contract.VarPaymentHooks, contract.VarPrepared,
 		contract.VarPaymentOutcome, contract.VarStartedPayment, contract.VarBalance, contract.VarHolder, contract.VarCounterparty,
 		VarErrorCode, VarErrorMessage, "repeatOf", "clientCorrelationId", "channelRequest", "note", "clientRefId", "customData",
-		"initiator", "initiatorType", "scenario", "batchId", "batchRow", "traceparent", "tracestate",
+		"invalidInput", "initiator", "initiatorType", "scenario", "batchId", "batchRow", "traceparent", "tracestate",
 	)}
 }

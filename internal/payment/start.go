@@ -35,11 +35,9 @@ type Start struct {
 	Repeats string `json:"repeats,omitempty"`
 }
 
-// RefusalTerms returns those of the payment that records a refused start. The payee may have no place, so both legs are the payer's.
+// RefusalTerms returns those of the payment that records a refused start. The payee may have no place, so its leg is at the payer's.
 func RefusalTerms(id string, start Start, payer Leg, payee contract.Party) Terms {
-	t := termsBetween(id, start, payer, payer, start.MaxDebit)
-	t.Payee = cmp.Or(payee, payer.Party)
-	return t
+	return termsBetween(id, start, payer, Leg{Place: payer.Place, Party: cmp.Or(payee, payer.Party)}, start.MaxDebit)
 }
 
 // termsBetween returns those of a started payment whose accounts are known, so that it needs no route.

@@ -28,6 +28,7 @@ const CurrentFormat = 10
 // Ruleset lists every difference between the versions. The zero value is [FirstRules].
 type Ruleset struct {
 	restoreRules
+	startRules
 
 	// Queues makes unsent work wait for its place until it expires. Completions wait too, a payment that has waited looks its
 	// parties up again, and an operator can decide a pending operation.
@@ -67,15 +68,19 @@ type Ruleset struct {
 	OpenSplits bool
 	// ClaimsDecisions also requires a [Claim] of a collection that an operator has decided without any reference.
 	ClaimsDecisions bool
-	// Grants lets a flow start payments under named grants. Such a start may ask the caller for the payment's confirmation.
-	// A recovery also brings back the starts that have failed.
-	Grants bool
 	// ThrottledPrompts gives a collection as long as a queue would, if a rate limit has left its outcome unknown.
 	ThrottledPrompts bool
 
 	// Products lets the terms record [Checks.Products], and gives a hook's separate instance a subject. An executor of an earlier release
 	// would skip those fees and hooks, so it must not read such a payment.
 	Products bool
+}
+
+// startRules are the rules about the payments that flows start.
+type startRules struct {
+	// Grants lets a flow start payments under named grants. Such a start may ask the caller for the payment's confirmation.
+	// A recovery also brings back the starts that have failed.
+	Grants bool
 	// Refusals heeds [Start.Refusal]. An executor of an earlier release would pay such a payment, so it must not read it.
 	// A fee task then also charges a refund only if its request says so.
 	Refusals bool

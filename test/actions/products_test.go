@@ -37,7 +37,9 @@ payerLimits:
   - {period: day, amount: "1000.00", currency: USD, attribute: tier, value: "2"}
 hooks:
   payer:
-    screening: [{process: manual-review}, {process: unusual-payments, exempt: {refunds: true, starts: true}}]
+    screening:
+      - {process: manual-review}
+      - {process: unusual-payments, exempt: {refunds: true, starts: true, batches: true, agreements: true}}
     fees: {decision: fees-and-limits}
     committed: [{process: cashback}` + roundUpHook + `]
   payee:

@@ -203,7 +203,7 @@ func (s *scene) failedStart() string {
 	s.do(client, post("/v1/processes/pay-again/instances", `{"holder":{"type":"ALIAS","id":"zq-alias-pay-again"},`+
 		`"counterparty":{"type":"ACCOUNT_ID","id":"green-shop","institution":"greenbank"}}`))
 	failed := s.await("/api/v1/transfers?state=ABORTED&amount=13", `"ABORTED"`).field("items.0.transactionId")
-	s.act(withReason(account+"/fund", `"amount":{"amount":"50","currency":"USD"}`, `"reference":"DEPOSIT-1"`))
+	s.act(withReason(account+"/fund", `"amount":{"amount":"50","currency":"USD"}`, `"reference":"TOO-LATE"`))
 	return failed
 }
 

@@ -22,7 +22,8 @@ const (
 	crowdTenants = `[{id: greenbank, defaultPayee: bluebank, grants: [{name: rent, process: rent, from: holder, to: counterparty, most: "1",
 		limit: {period: month, amount: "1000", currency: USD}}]}, {id: bluebank, defaultPayee: greenbank}]`
 	rentProcess = `<definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL" xmlns:z="http://camunda.org/schema/zeebe/1.0"
-targetNamespace="bench"><process id="rent" isExecutable="true"><startEvent id="start"/><sequenceFlow id="a" sourceRef="start" targetRef="due"/>
+targetNamespace="bench"><process id="rent" isExecutable="true"><startEvent id="start"/>
+<sequenceFlow id="a" sourceRef="start" targetRef="due"/>
 <intermediateCatchEvent id="due"><timerEventDefinition><timeDate>=date and time(dueAt)</timeDate></timerEventDefinition>
 </intermediateCatchEvent><sequenceFlow id="b" sourceRef="due" targetRef="pay"/>
 <serviceTask id="pay"><extensionElements><z:taskDefinition type="payhub.payment.start"/><z:ioMapping>
@@ -37,7 +38,10 @@ targetNamespace="bench"><process id="rent" isExecutable="true"><startEvent id="s
 type crowd struct{ name, path, body string }
 
 var crowds = []crowd{
-	{"scheduled payments", "/v1/payments", `{"from":` + crowdPayer + `,"to":` + crowdPayee + `,"amount":"0.01","currency":"USD","executeAt":%q}`},
+	{
+		"scheduled payments", "/v1/payments",
+		`{"from":` + crowdPayer + `,"to":` + crowdPayee + `,"amount":"0.01","currency":"USD","executeAt":%q}`,
+	},
 	{"agreements", "/v1/processes/rent/instances", `{"holder":` + crowdPayer + `,"counterparty":` + crowdPayee + `,"variables":{"dueAt":%q}}`},
 }
 

@@ -33,7 +33,10 @@ var startActions = []action{
 		verb: "collect-insistently", weight: 2, names: "c", create: (*world).collectInsistently, fitsWorld: (*world).hasStarts,
 		options: "rail=pending|pending|silent|rejected" + amounts,
 	},
-	{verb: "start-at-engine", weight: 2, names: "p", create: (*world).startAtEngine, fitsWorld: (*world).hasStarts, options: "to=shop|cat" + amounts},
+	{
+		verb: "start-at-engine", weight: 2, names: "p", create: (*world).startAtEngine, fitsWorld: (*world).hasStarts,
+		options: "to=shop|cat" + amounts,
+	},
 }
 
 func (w *world) hasStarts() bool { return w.settings.options["starts"] != "" }

@@ -106,7 +106,7 @@ func TestAFlowDecidesOnlyWhetherAndWhen(t *testing.T) {
 		{"a release before deliver", "ABORTED NOT_ADMITTED" + idle, []string{prepare, reserve, release, deliver, book}},
 		{"a release after deliver", paidLegs, []string{prepare, reserve, deliver, release, book}},
 		{"a fee after reserve", "ABORTED INVALID_LEG" + idle, []string{prepare, reserve, step("fee", `{amount: 1}`), deliver, book}},
-		{"a misspelt field", "ABORTED INVALID_LEG" + idle, []string{step("fee", `{amount: 1, barer: "PAYEE"}`), step("transfer", "")}},
+		{"a misspelt field waits at an incident", "RECEIVED" + idle, []string{step("fee", `{amount: 1, barer: "PAYEE"}`), prepare}},
 		{
 			"a fee and a split", "COMMITTED, payer 10.61 done, payee 8.50 done, fee 0.11 done, split 2.00 done",
 			[]string{

@@ -140,8 +140,8 @@ func requestToPay(t *testing.T, p *dev.Process, key, amount string) dev.Transfer
 func TestARequestToPayIsPaidWithLegs(t *testing.T) {
 	hubtest.Test(t, func(t *testing.T) {
 		p := dev.Start(t, "")
-		// The batch-part is the record of the consent.
-		p.ExpectInstances("batch-part:1 payment-between-accounts:1 request-to-pay:1", func() {
+		// The batch-part is the record of the consent, and the validation finds the payee's holder.
+		p.ExpectInstances("account-validation:1 batch-part:1 payment-between-accounts:1 request-to-pay:1", func() {
 			if end := requestToPay(t, p, "invoice", "7.00"); end.TransferState != "COMMITTED" {
 				t.Errorf("the request is %+v", end)
 			}

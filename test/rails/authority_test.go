@@ -176,13 +176,13 @@ func TestAMistakenLegIsRejected(t *testing.T) {
 		{"a fee of 25 %", withFees(moneyTask("fee", `{amount: 2.50}`)), "COMMITTED"},
 		{"a fee above 25 %", withFees(moneyTask("fee", `{amount: 2.51}`)), invalid},
 		{"a fee that is fifteen times the amount", sampleFlow("fee-percent-slip"), invalid},
-		{"a null bearer", sampleFlow("fee-null-bearer"), invalid},
+		{"a null bearer", sampleFlow("fee-null-bearer"), atIncident},
 	}
 	hubtest.Test(t, func(t *testing.T) {
 		h := start(t, setup{tenant: ", " + ownFlow})
 		for _, c := range cases {
 			deploy(h, c.flow)
-			if got := payTen(h); got != c.want {
+			if got := outcomeWithStaff(h, h.Begin(h.nextID(), dev.TransferBody("10", "USD"))); got != c.want {
 				t.Errorf("%s: %s, want %s", c.name, got, c.want)
 			}
 		}

@@ -78,7 +78,10 @@ func TestAStartThatIsRefusedSaysWhy(t *testing.T) {
 		openStandingOrder(h, blueParty, 700, 1)
 		h.expectAt("/v1/payments", `"state":"ABORTED"`, "LIMIT_EXCEEDED")
 		h.expectAt("/v1/events", "payment.aborted")
-		h.expectAt("/api/v1/work/items", "payment.start-failed")
+		h.expectAt("/api/v1/work/items", "payment.start-failed", `"700.00"`)
+		if list := h.Ask(http.MethodGet, "/v1/payments", "", asGreenbank).Body; strings.Count(list, `"account":"green-1"`) != 1 {
+			h.t.Errorf("only the payer's leg has the payer's account: %s", list)
+		}
 		if _, isOffered := h.offers()["pay-again"]; isOffered {
 			h.t.Error("staff can pay what the grant has refused")
 		}
@@ -101,7 +104,7 @@ func TestStaffPayAFailedStartAgainOnce(t *testing.T) {
 			"--reference", "more", "--reason", "r", "--watch")
 		h.takeOffer("pay-again")
 		h.expectBooks("ann 25.00, green-1 1000.00, promotions 16.00")
-		h.expectRejected(failed, "pay-again", "", "has paid it again already")
+		h.expectRejected(failed, "pay-again", "", "has repeated it already")
 		h.expectRejected(deposit, "pay-again", "", "no flow, hook or agreement has started")
 		h.expectNoWork()
 	})

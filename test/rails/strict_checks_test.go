@@ -33,13 +33,13 @@ func TestMistakesInFlowsAndHooksMoveNoMoney(t *testing.T) {
 		return flowOf(t, "own", append(nodes, prepareTask, checksCall, transferTask)...)
 	}
 	callFee := strings.Replace(checksCall, "payment-checks", "fee", 1)
-	nullInstitution := `{amount: 1, party: {partyIdType: "MSISDN", partyIdentifier: "` + dev.Payee + `", fspId: greenbank}}`
+	nullInstitution := `{amount: 1, party: {partyIdType: "MSISDN", partyIdentifier: "` + dev.Payee + `", fspId: null}}`
 	blocklist := screening(t, "allowed", `payment.payeeAccount = "blocked"`)
 	cases := []struct{ name, flow, table, want string }{
 		{"a plain fee", with(callFee), blocklist, "COMMITTED"},
-		{"a null bearer", sampleFlow("fee-null-bearer"), blocklist, invalid},
-		{"a null for the default", with(moneyTask("fee", `{amount: 1, account: if false then "a" else null}`)), blocklist, invalid},
-		{"a null in a party", with(moneyTask("split", nullInstitution)), blocklist, invalid},
+		{"a null bearer", sampleFlow("fee-null-bearer"), blocklist, atIncident},
+		{"a null for the default", with(moneyTask("fee", `{amount: 1, account: if false then "a" else null}`)), blocklist, byStaff + invalid},
+		{"a null in a party", with(moneyTask("split", nullInstitution)), blocklist, byStaff + invalid},
 		{"a fee task that is reached twice", with(callFee, callFee), blocklist, invalid},
 		{"a fee for a blocked customer", with(moneyTask("fee", `{amount: 1, account: "blocked"}`)), blocklist, rejected},
 		{"an output with the opposite meaning", with(), screening(t, "blocked", "false"), "ABORTED HOOK_FAILED"},
@@ -53,7 +53,7 @@ func TestMistakesInFlowsAndHooksMoveNoMoney(t *testing.T) {
 		for _, c := range cases {
 			deploy(h, c.flow)
 			deploy(h, c.table)
-			if got := outcome(h, h.Begin(h.nextID(), body)); got != c.want {
+			if got := outcomeWithStaff(h, h.Begin(h.nextID(), body)); got != c.want {
 				t.Errorf("%s: %s, want %s", c.name, got, c.want)
 			}
 		}

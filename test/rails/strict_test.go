@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/payhub/payhub/connectors/sdk"
 	"github.com/payhub/payhub/internal/testkit"
@@ -67,6 +68,22 @@ func deployAtEngine(h *hub, path string) error {
 func outcome(h *hub, id string) string {
 	end, _ := h.AwaitEnd(id)
 	return strings.TrimSpace(end.TransferState + " " + end.Code())
+}
+
+const atIncident, byStaff = "an incident", "an incident, and then "
+
+// outcomeWithStaff is outcome, where staff let a task with a malformed request fail.
+func outcomeWithStaff(h *hub, id string) string {
+	time.Sleep(5 * time.Second)
+	if h.Show(id).TransferState != "RECEIVED" {
+		return outcome(h, id)
+	}
+	h.awaitOffer("retry")
+	if _, isOffered := h.offers()["fail"]; !isOffered {
+		return atIncident
+	}
+	h.takeOffer("fail")
+	return byStaff + outcome(h, id)
 }
 
 func TestAMistakenTableLetsNoPaymentThrough(t *testing.T) {

@@ -58,7 +58,8 @@ func isOwnVariable(name []byte) bool {
 	case "transactionId", "tenantId", "payeeTenantId", "payer", "payee", "amount", "refundOf", "repeatOf", "originalTransactionId",
 		"paymentHooks", "prepared", "paymentOutcome", "startedPayment", "payhubJournal", "payhubReport", "payhubOrigin",
 		"clientRefId", "clientCorrelationId", "batchId", "initiator", "initiatorType", "scenario", "traceparent",
-		"access", "action", "approval", "actionSuspension", "actionCancellation", "operator", "inbound", "decision":
+		"access", "action", "approval", "actionSuspension", "actionCancellation", "actionResult", "operator",
+		"message", "inbound", "decision":
 		return true
 	}
 	return false

@@ -23,7 +23,8 @@ func TestUnlistedVariablesAreMasked(t *testing.T) {
 		`{"decisionOutput":"\"<Ann>\"","decisionName":"Watchlist"}`,
 		`{"variables":{"access":{"who":"ada@bank.example","what":"login"},"subject":"<ann@home.example>","who":"<Ann>"}}`,
 		`{"variables":{"prepared":{"atomic":true,"payee":{"account":"<b-1>","name":"<Ann>","amount":{"amount":"9.50","currency":"USD"}}}}}`,
-		`{"sequence":1,"variables":{"payeeRail":"bank","rounding":"half-up","feeAccount":"<fees>","legs":[{"id":"fee","side":"credit","name":"<Ann>"}]}}`,
+		`{"sequence":1,"variables":{"payeeRail":"bank","rounding":"half-up","feeAccount":"<fees>",` +
+			`"legs":[{"id":"fee","side":"credit","name":"<Ann>"}]}}`,
 		`{"sequence":1,"variables":{"results":[{"reference":"t:hold","finding":"done","reason":"<Ann>","providerReference":"<Ann>"}]}}`,
 		`{"variables":{"customData":[{"action":{"by":"<Ann>"}}]}}`,
 		`{"variables":{"status":"<Ann Lee>","reference":"<rent of Ann>","action":"<call Ann>","errorCode":"<Ann>","code":"OVER_LIMIT"}}`,

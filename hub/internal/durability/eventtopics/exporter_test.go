@@ -171,7 +171,7 @@ func TestATypedEffectIsMaskedAndMatchesTheSchema(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	text, err := (&encoder{masker: masker}).encode(envelope{ID: "1", Type: "action.waiting"}, asVariables, json.RawMessage(action))
+	text, err := (&encoder{masker: masker}).encode(envelope{ID: "1", Type: "action.waiting"}, asEntry, json.RawMessage(action))
 	var value any
 	schema := jsonschema.NewCompiler().MustCompile("../../../../docs/reference/action-event.schema.json")
 	if err := errors.Join(err, json.Unmarshal(text, &value), schema.Validate(value)); err != nil {

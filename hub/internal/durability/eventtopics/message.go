@@ -24,10 +24,10 @@ type envelope struct {
 	Timestamp time.Time `json:"timestamp"`
 }
 
-// The masker treats a value by the member that holds it. These make it treat all of the data as a payment, or as the variables of a flow.
+// The masker treats a value by the member that holds it. These make it treat all of the data as a payment, or as a journal's entry.
 const (
-	asPayment   = "instruction"
-	asVariables = "variables"
+	asPayment = `{"instruction":`
+	asEntry   = `{"sequence":0,"variables":`
 )
 
 type encoder struct {
@@ -57,12 +57,11 @@ func (c *encoder) maskParty(p *public.Party) {
 func (c *encoder) action(topic string, a ops.Action) (kafka.Message, error) {
 	id := uuid.NewSHA1(uuid.Nil, fmt.Appendf(nil, "action %s %d %s", a.Action.ID, a.ChangedAt, a.State))
 	head := envelope{id.String(), "action." + strings.ToLower(string(a.State)), time.UnixMilli(a.ChangedAt).UTC()}
-	value, err := c.encode(head, asVariables, a)
+	value, err := c.encode(head, asEntry, a)
 	return kafka.Message{Topic: topic, Key: []byte(a.Action.ID), Value: value}, err
 }
 
-func (c *encoder) encode(head envelope, maskAs string, data any) ([]byte, error) {
-	start := `{"` + maskAs + `":`
+func (c *encoder) encode(head envelope, start string, data any) ([]byte, error) {
 	c.buffer.Reset()
 	c.buffer.WriteString(start)
 	if err := json.NewEncoder(&c.buffer).Encode(data); err != nil {

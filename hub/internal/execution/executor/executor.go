@@ -42,10 +42,7 @@ type Executor struct {
 	CallbackURL func(owner int64, p *payment.Payment, o *payment.Operation) string
 	// Screen is required for payments with screening hooks, or with a split at a further tenant.
 	Screen Screen
-	// Due returns the settings that a scheduled payment takes now.
-	Due func(ctx context.Context, p *payment.Payment) (payment.Due, error)
-	// Pace lets the payments that are due begin in turn. It may be nil.
-	Pace *Pace
+	Schedule
 	// Limits counts a payment against the limits of its payer's account, once, or returns why it does not fit.
 	Limits     func(ctx context.Context, p *payment.Payment, payer payment.Spender) (*payment.Rejection, error)
 	BookReturn BookReturn
@@ -59,6 +56,14 @@ type Executor struct {
 	// Clock ends a request at its deadline; nil is time.Now.
 	Clock func() time.Time
 	Log   *slog.Logger
+}
+
+// Schedule is what a scheduled payment needs on its date.
+type Schedule struct {
+	// Due returns the settings that a scheduled payment takes now.
+	Due func(ctx context.Context, p *payment.Payment) (payment.Due, error)
+	// Pace lets the payments that are due begin in turn. It may be nil.
+	Pace *Pace
 }
 
 // OwnAccounts finds the accounts that tenants keep for the hub.

@@ -143,6 +143,9 @@ func (t *factTask) balanceAccount() (payment.Leg, *payment.Rejection, error) {
 		return payment.Leg{}, payment.Forgotten(), nil
 	}
 	leg, rejection := t.AccountAt(t.payment, t.scope.Tenant, end)
+	if rejection != nil {
+		rejection.Malformed = rejection.Code == contract.CodeInvalidRequest
+	}
 	if rejection == nil && t.placeAt(leg.Place).creditOnly() {
 		rejection = &payment.Rejection{Code: contract.CodeNotAdmitted, Reason: reasonCreditOnlyEnd}
 	}

@@ -17,8 +17,8 @@ func TestAnExecutorWithoutALeaseServesOnlyEarlierPayments(t *testing.T) {
 	const before, after = 1_000, 60_000
 	lease.Renew(time.UnixMilli(before))
 	e := &executor.Executor{
-		Limits: velocity.TenantLimits{}.Claim,
-		Due:    func(context.Context, *payment.Payment) (payment.Due, error) { return payment.Due{}, nil },
+		Limits:   velocity.TenantLimits{}.Claim,
+		Schedule: executor.Schedule{Due: func(context.Context, *payment.Payment) (payment.Due, error) { return payment.Due{}, nil }},
 	}
 	RequireLease(e, &lease)
 	for _, c := range []struct {

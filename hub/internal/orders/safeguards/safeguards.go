@@ -174,11 +174,14 @@ func (s Service) openException(ctx context.Context, tenant string, p *payment.Pa
 	if parent := t.ParentID(); parent != "" { // Staff must look at it too, because its flow has relied on this payment.
 		body += "\nThis payment was started by the payment " + parent + "."
 	}
-	key := entry.KeyOf(t)
+	key, facts := entry.KeyOf(t), contract.Facts{State: "needs an operator"}
+	if t.Start != nil && p.Status().State == contract.Aborted { // All of it may still be owed.
+		facts.Amount = t.Amount
+	}
 	_, err = inbox.New(s.Engine).Receive(ctx, contract.Inbound{
 		Tenant: tenant, Channel: contract.ChannelOperator, Source: "payment " + t.TransactionID, Name: name, Key: t.TransactionID,
 		ID: journal.TransactionID(t.TransactionID, name, reason), Variables: variables, Raw: contract.RawMessage{Body: body},
-		Aliases: []contract.Alias{{API: key.API, Key: key.Key}}, Facts: contract.Facts{State: "needs an operator"},
+		Aliases: []contract.Alias{{API: key.API, Key: key.Key}}, Facts: facts,
 	})
 	return err
 }

@@ -76,6 +76,9 @@ func (s *Service) serve(ctx context.Context, job sdk.Job[input]) sdk.Outcome[Out
 	}
 	var started *payment.Payment
 	r, err := Parse(job.Variables.Request)
+	if invalid := rejectionOf(err); invalid != nil && !isInPayment { // No parent would list it.
+		invalid.Malformed = true
+	}
 	if err == nil {
 		if waits := s.awaitAdmission(ctx, job, r); waits != nil {
 			return waits

@@ -98,7 +98,8 @@ func (r Request) validate() error {
 		return r.checkOnlyAmount()
 	}
 	if err := intake.CheckIdentifier("payee.partyIdType", r.Payee.Type, "payee.partyIdentifier", r.Payee.ID).Err(); err != nil {
-		return reject(contract.CodeInvalidRequest, "request.%v", err)
+		// A flow usually has its payee from a caller, so this need not be a mistake of the model.
+		return &RejectedError{Code: contract.CodeInvalidRequest, Reason: "request." + err.Error()}
 	}
 	return nil
 }

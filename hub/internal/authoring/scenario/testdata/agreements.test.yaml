@@ -54,7 +54,7 @@ cases:
       - respond: {plan: {complete: {wanted: {name: a, grant: rent, amount: 10, maxFees: 1.01}}}}
       - open: {process: agreed}
       - respond: *ten
-    expect: {state: COMPLETED, started: []}
+    expect: {state: COMPLETED, started: [], incident: Correct the model}
 
   - name: a start has the hooks and fees of any payment
     tenants:

@@ -149,11 +149,11 @@ cases:
 
   - name: a flow cannot choose an end
     mocks: {plan: {complete: {after: [{name: a, grant: cashback, amount: 1, payee: {partyIdType: ACCOUNT_ID, partyIdentifier: ben}}]}}}
-    expect: {started: [], visited: [INVALID_REQUEST]}
+    expect: {started: [], incident: a named grant chooses both accounts}
 
   - name: nor use the grant of another process
     mocks: {plan: {complete: {after: [{name: a, grant: elsewhere, amount: 1}]}}}
-    expect: {started: [], visited: [NOT_ADMITTED]}
+    expect: {started: [], incident: has no grant}
 
   - name: nor one in another currency
     mocks: {plan: {complete: {after: [{name: a, grant: euros, amount: 1}]}}}
@@ -212,7 +212,7 @@ cases:
 
   - name: nor that of an account of its choice
     mocks: {plan: {complete: {read: [{of: promotions}]}}}
-    expect: {visited: [INVALID_REQUEST]}
+    expect: {incident: Correct the model}
 
   - name: a tally counts a payment once, leaves out the ABORTED ones and refunds, and slides
     payment: {amount: 10 USD}

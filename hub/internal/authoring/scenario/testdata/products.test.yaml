@@ -181,12 +181,12 @@ cases:
         - complete: {wanted: {name: a, grant: gift, amount: 1, payee: {partyIdType: ACCOUNT_ID, partyIdentifier: ann}}}
         - complete: {wanted: {name: a, grant: gift, amount: 1}, role: payee, tenantId: bluebank, payment: {payerAccount: ann}}
     steps: [pay: {}]
-    expect: {started: [{payer: promotions, payee: "ACCOUNT_ID:green-1"}], visited: [rejected]}
+    expect: {started: [{payer: promotions, payee: "ACCOUNT_ID:green-1"}], incident: a named grant chooses both accounts}
 
   - name: a hook has no grant of the other tenant
     tenants: {bluebank: {hooks: {payee: {committed: {process: planned}}}}, greenbank: *both}
     mocks: {plan: [{fault: timeout}, {complete: {wanted: {name: a, grant: of-payee, amount: 1}}}]}
-    expect: {started: [], visited: [rejected]}
+    expect: {started: [], incident: has no grant}
 
   - name: a start after the engine has forgotten the payment is not admitted
     tenants: {greenbank: *both}

@@ -59,12 +59,13 @@ func (k *Kinds) againEffect(ctx context.Context, a contract.OperatorAction) (e a
 	}
 	switch {
 	case err == nil:
-		return e, action.Conflict("see that payment", "the payment %s has paid it again already", again.Key)
+		return e, action.Conflict("see that payment", "the payment %s has repeated it already", again.Key)
 	case !errors.Is(err, sdk.ErrNotFound):
 		return e, err
 	}
 	amount, err := parseAmount(failed.Terms.Amount)
-	e = action.Describe("%s is paid again as a separate payment, which takes at most %s with its fees", amount, failed.Terms.Start.MaxDebit)
+	e = action.Describe("%s has failed with %s, and is paid again as a separate payment, which takes at most %s with its fees",
+		amount, failed.Status().Code, failed.Terms.Start.MaxDebit)
 	e.Move(action.PartyOf(failed.Leg(payment.PayerLeg)), action.PartyOf(failed.Leg(payment.PayeeLeg)), amount)
 	if !failed.Terms.IsGranted() { // The hub cannot tell whether a start with another name has made up for it.
 		e.Warn(contract.EffectWarning{Code: "may-be-made-up"}, "; check that its process has not paid it under another name")
