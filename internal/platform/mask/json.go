@@ -184,6 +184,7 @@ type siblings struct {
 	variable bool // value is a string of JSON
 	own      bool // value is one of the hub's own variables
 	journal  bool // variables are those of a journal's entry
+	receipt  bool // reference is the one that a place has given to an operation
 	party    bool // name is a holder's
 	payment  bool // value is one of the objects that describe a payment
 	refund   bool // reason is the text of a refund's caller
@@ -227,6 +228,12 @@ func (p *pass) inContext(name []byte, t, outer treatment, seen *siblings) treatm
 	case "payer", "payee", "errorInformation":
 		if p.masker.forViewers && p.atString() {
 			t = hide
+		}
+	case "operation":
+		seen.receipt = true
+	case "reference":
+		if seen.receipt && t == chosen {
+			t = harmless
 		}
 	case "sequence":
 		seen.journal = true
