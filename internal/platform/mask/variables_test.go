@@ -26,7 +26,7 @@ func TestUnlistedVariablesAreMasked(t *testing.T) {
 		`{"sequence":1,"variables":{"payeeRail":"bank","rounding":"half-up","feeAccount":"<fees>",` +
 			`"legs":[{"id":"fee","side":"credit","name":"<Ann>"}]}}`,
 		`{"sequence":1,"variables":{"results":[{"reference":"t:hold","finding":"done","reason":"<Ann>","providerReference":"<Ann>"}]}}`,
-		`{"payment":{"references":[{"operation":"payout","reference":"R-3066230255"}],"reference":"<INV-27710100001>"}}`,
+		`{"sequence":1,"variables":{"references":[{"operation":"payout","reference":"R-3066230255"}],"reference":"<INV-27710100001>"}}`,
 		`{"variables":{"customData":[{"action":{"by":"<Ann>"}}]}}`,
 		`{"variables":{"status":"<Ann Lee>","reference":"<rent of Ann>","action":"<call Ann>","errorCode":"<Ann>","code":"OVER_LIMIT"}}`,
 		`{"variables":{"reference":"<27710100002>","clientRefId":"<ann@home.example>","clientCorrelationId":"order-17"}}`,
