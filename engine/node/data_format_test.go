@@ -167,8 +167,8 @@ func TestTheFormatOfTheLastReleaseOutlastsAStartAndARestore(t *testing.T) {
 		restore(t, store, id, target)
 		return alone(t, target.Data, 1, store)
 	}
-	// A note without a format is from a release up to data format 8.
-	const note = `{"format":1,"clusterSize":1,"replicationFactor":1,"partitions":1,"messagePartitions":1,"configurationVersion":1}`
+	const note = `{"format":1,"dataFormat":9,"clusterSize":1,"replicationFactor":1,"partitions":1,"messagePartitions":1,` +
+		`"configurationVersion":1}`
 	if err := os.WriteFile(filepath.Join(data, backup.NoteName), []byte(note), 0o600); err != nil {
 		t.Fatal(err)
 	}
