@@ -9,6 +9,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/payhub/payhub/flows/contract"
 )
 
 // proof shows by the books that a guard holds for a trial's way.
@@ -123,7 +125,8 @@ func (x *trial) expectFailure() {
 	x.t.Helper()
 	p := x.payment()
 	work := x.call(x.staff(), "", "GET /api/v1/work/items", "").Body
-	if (p.State != "ABORTED" || p.Failure.Code == "") && (p.ID == "" || !strings.Contains(work, p.ID)) {
+	hasReason := p.Failure.Code != "" && p.Failure.Code != string(contract.CodeOther)
+	if (p.State != "ABORTED" || !hasReason) && (p.ID == "" || !strings.Contains(work, p.ID)) {
 		x.errorf("the failure is not visible: %+v", p)
 	}
 }
