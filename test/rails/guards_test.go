@@ -184,3 +184,32 @@ func TestARailsReasonStaysOutOfTheLog(t *testing.T) {
 		}
 	})
 }
+
+func TestAStandingOrderOutlastsAnOutage(t *testing.T) {
+	withHub(t, "of a minute", setup{tenant: orderGrant}, func(h *hub) {
+		deploy(h, flowOf(h.t, "customer-standing-order", pause("PT10S"), moneyTask("start", `{name: "1", grant: "order", amount: 10}`)))
+		h.Ask(http.MethodPost, "/v1/processes/customer-standing-order/instances", rentTo(blueParty), asJSON, asGreenbank, "Idempotency-Key: k")
+		h.Ask(http.MethodPut, "/sim/faults", `{"faults":[{"kind":"error-5xx","target":"greenbank/*","share":1}]}`, asJSON)
+		time.Sleep(70 * time.Second)
+		h.expectBooks("green-1 1000.00")
+		h.Ask(http.MethodPut, "/sim/faults", `{"faults":[]}`, asJSON)
+		h.expectBooks("green-1 990.00")
+		h.expectNoWork()
+	})
+}
+
+func TestAValidationRunsThePayeesDecision(t *testing.T) {
+	withHub(t, "a sender and a limit", setup{tenant: ", hooks: {payee: {screening: {decision: check}}}"}, func(h *hub) {
+		deploy(h, table(h.t, "check", `payment.payerName = "Listed" or number(payment.amount.amount) > 50`, "true", "false", "true"))
+		for _, c := range []struct {
+			sender, amount string
+			isValid        bool
+		}{{"Ann", "50", true}, {"Listed", "50", false}, {"Ann", "51", false}} {
+			body := incomingBody("R1", fmt.Sprintf(`"account":"green-shop","payerName":%q`, c.sender), c.amount)
+			got := h.Ask(http.MethodPost, "/rails/validations/greenbank/acme", body, asJSON, "Authorization: Bearer "+incomingKey)
+			if !strings.Contains(got.Body, fmt.Sprintf(`"valid":%t`, c.isValid)) {
+				h.t.Errorf("%+v gets %d %s", c, got.Status, got.Body)
+			}
+		}
+	})
+}
