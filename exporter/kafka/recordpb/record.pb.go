@@ -3660,6 +3660,7 @@ type Process struct {
 	DeploymentKey        int64                  `protobuf:"zigzag64,8,opt,name=deployment_key,json=deploymentKey,proto3" json:"deployment_key,omitempty"`
 	TenantId             string                 `protobuf:"bytes,9,opt,name=tenant_id,json=tenantId,proto3" json:"tenant_id,omitempty"`
 	Duplicate            bool                   `protobuf:"varint,10,opt,name=duplicate,proto3" json:"duplicate,omitempty"`
+	MayBeStrict          bool                   `protobuf:"varint,11,opt,name=may_be_strict,json=mayBeStrict,proto3" json:"may_be_strict,omitempty"` // deployed on data format 10 or later; payhub only
 	unknownFields        protoimpl.UnknownFields
 	sizeCache            protoimpl.SizeCache
 }
@@ -3760,6 +3761,13 @@ func (x *Process) GetTenantId() string {
 func (x *Process) GetDuplicate() bool {
 	if x != nil {
 		return x.Duplicate
+	}
+	return false
+}
+
+func (x *Process) GetMayBeStrict() bool {
+	if x != nil {
+		return x.MayBeStrict
 	}
 	return false
 }
@@ -5656,7 +5664,7 @@ const file_exporter_kafka_recordpb_record_proto_rawDesc = "" +
 	"\ttenant_id\x18\x06 \x01(\tR\btenantId\x12\x12\n" +
 	"\x04tags\x18\a \x03(\tR\x04tags\x12\x1f\n" +
 	"\vbusiness_id\x18\b \x01(\tR\n" +
-	"businessId\"\xe1\x02\n" +
+	"businessId\"\x85\x03\n" +
 	"\aProcess\x12&\n" +
 	"\x0fbpmn_process_id\x18\x01 \x01(\tR\rbpmnProcessId\x12\x18\n" +
 	"\aversion\x18\x02 \x01(\x11R\aversion\x12\x1f\n" +
@@ -5669,7 +5677,8 @@ const file_exporter_kafka_recordpb_record_proto_rawDesc = "" +
 	"\x0edeployment_key\x18\b \x01(\x12R\rdeploymentKey\x12\x1b\n" +
 	"\ttenant_id\x18\t \x01(\tR\btenantId\x12\x1c\n" +
 	"\tduplicate\x18\n" +
-	" \x01(\bR\tduplicate\"\x83\x02\n" +
+	" \x01(\bR\tduplicate\x12\"\n" +
+	"\rmay_be_strict\x18\v \x01(\bR\vmayBeStrict\"\x83\x02\n" +
 	"\fProcessEvent\x12\x1b\n" +
 	"\tscope_key\x18\x01 \x01(\x12R\bscopeKey\x124\n" +
 	"\x16process_definition_key\x18\x02 \x01(\x12R\x14processDefinitionKey\x120\n" +

@@ -112,7 +112,8 @@ func comesBack(t rapid.TB, valueType record.ValueType, text []byte, inFields boo
 var unwritten = map[string]bool{
 	"businessId": true, "fetchVariables": true, "decisionsMetadata": true, "decisionRequirementsMetadata": true, "formMetadata": true,
 	"resourceMetadata": true, "resource": true, "resourceProp": true, "startInstructions": true, "runtimeInstructions": true,
-	"jobKind": true, "jobListenerEventType": true, "changedAttributes": true, "jobToUserTaskMigration": true, // of the jobs of a JOB_BATCH
+	"mayBeStrict": true,
+	"jobKind":     true, "jobListenerEventType": true, "changedAttributes": true, "jobToUserTaskMigration": true, // of the jobs of a JOB_BATCH
 }
 
 func parsed(t rapid.TB, text []byte) (members map[string]any) {
